@@ -1,6 +1,7 @@
-// The list of challenges, the comparison with the best solution, and why a move is unavailable.
-// Solving and judging are tested in tour.spec.ts.
+// The list of challenges, their controls and panel, and why a move is unavailable.
+// Solving and judging are tested in tour.spec.ts and challenge-hints.spec.ts.
 import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
+import { settle } from "./waits.ts";
 
 test("challenges are listed from easy to hard", async ({ lab, page }) => {
   await lab.open();
@@ -26,6 +27,7 @@ test("solved challenge says what it teaches, and shows its moves in the list, wh
   expect(page.url()).toContain("#challenge/elect-c");
   await expect(page.locator(".course-caption")).toHaveText("Elect C: Make C the leader.");
   await lab.nodeCommand("C", "time-out");
+  await lab.command("course-run").click();
   await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
   await expect(page.locator(".course-solved")).toContainText("Solved");
   await expect(page.locator(".course-caption")).toContainText("The node that times out first usually wins");
@@ -45,21 +47,51 @@ test("a forbidden action is grey, not struck, and gives the reason", async ({ la
   expect(await findings(lab)).toEqual([]);
 });
 
-test("challenge compares moves with the best solution, and restarting it undoes them", async ({ lab, page }) => {
-  const standing = page.locator("[data-standing]");
-  await page.goto("./#challenge/two-leaders");
-  await expect(standing).toContainText("Time is paused");
-  await page.locator('[data-link="B-C"]').press("Enter");
-  await expect(page.locator(".app"), "the first move starts the clock").toHaveAttribute("data-playing", "true");
-  await lab.command("play").click();
-  await expect(standing).toContainText("As many moves as the best solution");
-  await page.locator('[data-link="A-B"]').press("Enter");
-  await expect(standing).toContainText("More moves than the best solution.");
+test("time waits for moves, Space runs it, and Undo reopens a lost challenge", async ({ lab, page }) => {
+  const news = page.locator("[data-standing]");
+  await page.goto("./#challenge/silence");
+  await expect(news).toContainText("Time is paused");
+  await lab.clickLink("B-C");
+  await expect(news).toHaveText("The link between B and C is cut.");
+  await lab.expectPaused();
+  await page.keyboard.press("Space");
+  await expect(news).toContainText("accepts the command");
+  await lab.command("course-hint").click();
+  await page.keyboard.press("Space");
+  await expect(news).toContainText("Lost: the client has its answer");
   expect(await findings(lab)).toEqual([]);
-  await lab.command("step-back").click();
-  await expect(standing).toContainText("As many moves as the best solution");
-  await lab.command("course-again").click();
-  await lab.command("play").click();
-  await expect(standing).toContainText("Time is running");
-  await expect(page.locator('[data-link]:not([data-cut="none"])')).toHaveCount(0);
+  await lab.command("course-undo").click();
+  await expect(page.locator(".course")).toHaveAttribute("data-verdict", "open");
+  await lab.command("course-undo").click();
+  await expect(page.locator(".task")).toContainText("Moves: 1 · best: 3");
+  await lab.command("course-undo").click();
+  await expect(lab.link("B-C")).toHaveAttribute("data-cut", "none");
+  await expect(lab.command("course-undo")).toBeDisabled();
 });
+
+test("Show me names the moves, and records no result", async ({ lab, page }) => {
+  await page.goto("./#challenge/elect-c");
+  for (const name of ["course-hint", "course-hint", "course-show"]) await lab.command(name).click();
+  await expect(page.locator(".course")).toHaveAttribute("data-verdict", "shown");
+  await expect(page.locator(".task-steps li")).toHaveText([/^C/]);
+  await expect(lab.command("course-proof")).toHaveCount(0);
+  await lab.command("course-challenges").click();
+  await expect(page.locator('[data-begin="elect-c"] [data-level]')).toBeVisible();
+});
+
+for (const [width, height] of [[390, 844], [1366, 650]] as const)
+  test(`each new hint is in sight, and its panel covers no node: ${width}x${height}`, async ({ lab, page }) => {
+    await page.setViewportSize({ width, height });
+    await page.goto("./?lang=de#challenge/figure-8");
+    do {
+      await lab.command("course-hint").click();
+      await settle(page);
+      await expect(page.locator(".task-steps li").last()).toBeInViewport({ ratio: 0.95 });
+    } while (await lab.command("course-hint").isVisible());
+    const panel = (await page.locator(".scroll:has(.task)").boundingBox())!;
+    for (const disc of await page.locator("[data-disc]").all()) {
+      const box = (await disc.boundingBox())!;
+      expect(box.x + box.width <= panel.x || box.y + box.height <= panel.y).toBe(true);
+    }
+    expect(await findings(lab)).toEqual([]);
+  });

@@ -951,17 +951,22 @@ const AREAS: Record<string, Checks> = {
   },
 
   challenges: {
-    "challenges challenge course-again course-proof course-next course-challenges": async ({ user, cluster, page }) => {
+    "challenges challenge course-undo tab-task course-run course-again course-proof course-next course-challenges": async ({ user, cluster, page }) => {
       await user.press("challenges");
       await user.press("challenge");
       await shows(page, '[data-verdict="open"]');
       await cluster.selectAndPress("B", "s");
       await shows(page, node("B", STOPPED));
-      await shows(page, PLAYING);
+      await user.press("course-undo");
+      await shows(page, node("B", STOPPED), 0);
+      await cluster.selectAndPress("B", "s");
+      await shows(page, node("B", STOPPED));
+      await user.press("tab-task");
       await user.press("course-again");
       await shows(page, node("B", STOPPED), 0);
-      for (const name of ["course-hint", "course-hint", "course-show"]) await user.press(name);
-      await cluster.reaches('[data-verdict="solved"]');
+      await cluster.selectAndPress("C", "t");
+      await user.press("course-run");
+      await shows(page, '[data-verdict="solved"]');
       await user.press("course-proof");
       await expect(page.locator('[data-field="link"]')).toHaveValue(/#run=/);
       await closeDialog(page);

@@ -123,7 +123,8 @@ for (const [width, height] of [
           await settle(page);
         }
         await lab.command("course-show").click();
-        await expect(lab.command("course-proof")).toBeVisible({ timeout: 50_000 });
+        await lab.faster(5);
+        await expect(page.locator(".course")).toHaveAttribute("data-verdict", "shown", { timeout: 50_000 });
         await expect.poll(() => page.locator(".band-label:visible").count()).toBeGreaterThan(2);
         expect(await overlaps(page, ".band-label", ".band-label")).toEqual([]);
         for (const part of [0.45, 0.5, 0.55]) {
@@ -131,7 +132,7 @@ for (const [width, height] of [
           expect(await overlaps(page, ".head-knob", ".transport-buttons button")).toEqual([]);
         }
         // This challenge also has the longest task, hints and result.
-        for (const what of ["[data-disc]", ".label text"]) expect(await overlaps(page, ".course-caption, .course-judged, .course-hint", what)).toEqual([]);
+        for (const what of ["[data-disc]", ".label text"]) expect(await overlaps(page, ".course-caption, .course-news, .task-steps", what)).toEqual([]);
       });
 
       test(`the comparison of two branches covers neither stage: ${on}`, options, async ({ lab, page }) => {

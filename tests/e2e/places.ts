@@ -154,6 +154,7 @@ export function places({ compact, query = "" }: { compact: boolean; query?: stri
     dialog("glossary"),
     dialog("challenges"),
     dialog("gallery"),
-    address("chapter", "tour/leader", ".course"),
+    address("challenge", "challenge/swap-all", ".task"),
+    address("chapter", "tour/leader", ".course[data-tour]"),
   ];
 }

@@ -96,6 +96,7 @@ for (const form of ["directory", "single file"] as const)
       await page.locator('[data-begin="elect-c"]').click();
       await expect(page.locator(".course-caption")).toContainText("Make C the leader");
       await lab.nodeCommand("C", "time-out");
+      await lab.command("course-run").click();
       await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
     });
 

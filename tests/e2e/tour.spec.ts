@@ -412,6 +412,7 @@ test("a challenge can be solved, and the list of challenges then shows the best 
   await page.locator('[data-begin="elect-c"]').click();
   await expect(course(lab)).toHaveAttribute("data-verdict", "open");
   await lab.nodeCommand("C", "time-out");
+  await lab.command("course-run").click();
   await expect(course(lab)).toHaveAttribute("data-verdict", "solved");
   await expect(page.locator('[data-node="C"]')).toHaveAttribute("data-role", "leader");
   expect(await findings(lab)).toEqual([]);
@@ -424,8 +425,8 @@ test("a challenge can be solved, and the list of challenges then shows the best 
 test("a challenge refuses actions that it does not allow, and names the allowed ones", async ({ lab, page }) => {
   const notice = page.locator("[data-notice]");
   await at(lab, "challenge/two-leaders");
-  await expect(page.locator("[data-standing]")).toContainText("press Play");
-  await expect(course(lab)).toContainText("each link counts as one move");
+  await expect(page.locator("[data-standing]")).toContainText("press Run");
+  await expect(page.locator(".task")).toContainText("each link counts as one move");
   await expect(page.locator('[data-form="submit"]')).toHaveCount(0);
   await lab.node("A").click();
   await expect(lab.command("stop")).toHaveAttribute("title", "Not part of this challenge. Allowed: cut and heal links.");
@@ -446,10 +447,11 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   await expect(notice).toHaveCount(1);
   await page.locator('[data-link="B-C"]').press("Enter");
   await expect(notice).toHaveCount(0);
-  await expect(course(lab)).toContainText("Moves: 1");
+  await lab.panel("task");
+  await expect(page.locator(".task")).toContainText("Moves: 1");
   await page.keyboard.press("r");
   await expect(course(lab)).toHaveAttribute("data-challenge", "two-leaders");
-  await expect(course(lab)).toContainText("Moves: 0");
+  await expect(page.locator(".task")).toContainText("Moves: 0");
   await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(0);
   await lab.command("play").click();
   await expect(page.locator("[data-standing]")).toContainText("Time is running");

@@ -5,7 +5,8 @@ use raftarium_web::features::embed::lesson::{has_ended, needs_client};
 use raftarium_web::features::tour::texts as words;
 use raftarium_web::i18n::{self, Text, language};
 use raftarium_web::lab::Lab;
-use raftarium_web::lab::director::lesson::{LessonPosition, OpenLesson, foul};
+use raftarium_web::lab::director::challenge::Game;
+use raftarium_web::lab::director::lesson::{LessonPosition, OpenLesson};
 use raftarium_web::lab::director::tour;
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -60,7 +61,7 @@ impl LessonState {
         let at = lab.lesson_position()?;
         let mut state = match lab.director.followed()? {
             OpenLesson::Tour { guide, .. } => Self::of_chapter(guide, &at),
-            OpenLesson::Challenge { referee, .. } => Self::of_challenge(referee, at.hints),
+            OpenLesson::Challenge { referee, game, .. } => Self::of_challenge(referee, game, &at),
         };
         state.buttons.next = state.buttons.next.filter(|_| !has_ended(lab));
         state.needs_client = needs_client(lab);
@@ -107,15 +108,16 @@ impl LessonState {
         }
     }
 
-    fn of_challenge(referee: &Referee, hints: usize) -> Self {
+    fn of_challenge(referee: &Referee, game: &Game, at: &LessonPosition) -> Self {
+        let hints = at.hints;
         let (challenge, verdict) = (referee.challenge(), referee.verdict());
         let is_solved = matches!(verdict, Verdict::Solved { .. });
         let shown = challenge.hints.iter().take(hints).filter(|_| !is_solved);
         Self {
-            result: match verdict {
-                Verdict::Open => String::new(),
-                Verdict::Solved { moves, .. } => i18n::solved(moves, challenge.par),
-                Verdict::Foul(broken) => foul(broken).to_string(),
+            result: match (verdict, game.loss) {
+                (Verdict::Solved { moves, .. }, _) => i18n::solved(moves, challenge.par),
+                (_, Some(loss)) => loss.to_string(),
+                (_, None) => at.news.clone().unwrap_or_default(),
             },
             hints: shown
                 .map(|hint| hint.plain(language()))
@@ -123,7 +125,7 @@ impl LessonState {
                 .join(" "),
             buttons: Buttons {
                 back: Some(words::AGAIN.now()),
-                next: (!is_solved).then(|| words::SHOW_ME.now()),
+                next: (!is_solved && !at.showing).then(|| words::SHOW_ME.now()),
                 hint: (!is_solved && hints < challenge.hints.len()).then(|| words::HINT.now()),
             },
             ..Self::default()

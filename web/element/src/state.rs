@@ -277,6 +277,7 @@ mod tests {
         lab.begin_challenge(Challenge::parse(documented()[1]).unwrap(), None);
         assert_eq!(texts(&lab), ["Make C the leader.", ""]);
         lab.show_solution();
+        (0..100).for_each(|_| lab.frame(100_000));
         let [learned, result] = texts(&lab);
         assert_eq!(learned, "The node that times out first usually wins.");
         assert!(result.starts_with("Solved."), "{result}");

@@ -3,6 +3,7 @@
 
 use crate::app::{App, Msg};
 use crate::features::branches::state as branches;
+use crate::features::challenges::{task, texts::TASK};
 use crate::features::command_button::CommandButton;
 use crate::features::inspector::content::Inspector;
 use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, title};
@@ -56,6 +57,7 @@ impl App {
                 &link.callback(Msg::Preferences),
             ),
             Panel::Legend => html! { <Legend /> },
+            Panel::Task => task::view(page, &self.lessons.tour.onpress()),
             Panel::Feed | Panel::Spacetime => Html::default(),
         }
     }
@@ -162,6 +164,7 @@ impl App {
         };
         html! {
             <div class="tabs">
+                if self.lab.director.is_in_challenge() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
                 if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }

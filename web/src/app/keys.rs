@@ -184,6 +184,8 @@ impl App {
             _ if what == Target::Background => None,
             // The element is already selected, so the space bar pauses the run as usual.
             " " if self.lab.selection().map(Target::Selection) == Some(what) => None,
+            // The node or link of the last move still has the focus.
+            " " if self.lab.director.is_in_challenge() => None,
             "Enter" if event.shift_key() => Some(Action::More(what)),
             " " | "Enter" if !event.repeat() => Some(Action::Click(what)),
             " " | "Enter" => Some(Action::Swallow),

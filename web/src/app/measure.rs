@@ -106,6 +106,8 @@ impl App {
                 top: 52.0,
                 bottom: 4.0,
             }
+        } else if self.layout.slides && self.lab.director.is_in_challenge() {
+            tour::sentence_insets(self.layout.compact)
         } else if self.lab.director.followed().is_some() {
             let insets = tour::lesson_insets(&self.lab, self.layout.compact);
             Insets {

@@ -16,10 +16,11 @@ use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
 use crate::lab::Notice;
 use crate::lab::command::Facts;
-use crate::lab::director::lesson::LessonPosition;
+use crate::lab::director::lesson::{LessonPosition, OpenLesson};
 use crate::lab::playback::clock::Speed;
 use crate::lab::story::caption::Caption;
 use crate::lab::story::feed::FeedView;
+use raft_lessons::Verdict;
 use std::rc::Rc;
 
 /// Minimum time between two updates of the table view while the run plays.
@@ -43,12 +44,22 @@ pub(crate) struct ViewState {
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
     pub(crate) lesson: Option<LessonPosition>,
+    task: Option<TaskState>,
     pub(crate) live: Option<LiveView>,
     pub(crate) speed: Speed,
     pub(crate) seed: u64,
     /// Latest sentence of the narration for screen readers.
     pub(crate) narration: String,
     pub(crate) times: UpdateTimes,
+}
+
+/// When any of this changes, the panel returns to the challenge's task.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct TaskState {
+    number: Option<usize>,
+    hints: usize,
+    is_demo: bool,
+    is_solved: bool,
 }
 
 /// The time at which the table last changed, in milliseconds. Any two values compare as equal,
@@ -74,9 +85,39 @@ fn reuse<T: PartialEq>(old: &Rc<T>, new: T) -> Rc<T> {
 }
 
 impl App {
+    fn follow_task(&mut self) -> Option<TaskState> {
+        let task = match self.lab.director.followed() {
+            Some(OpenLesson::Challenge {
+                referee,
+                game,
+                number,
+            }) => Some(TaskState {
+                number: *number,
+                hints: game.hints,
+                is_demo: game.is_demo,
+                is_solved: matches!(referee.verdict(), Verdict::Solved { .. }),
+            }),
+            _ => None,
+        };
+        if task != self.shown.task {
+            self.layout.home_tab = if task.is_some() { Panel::Task } else { Panel::Feed };
+            self.layout.close_panel();
+            // A move can win while time waits, and then no frame saves the result.
+            if task.is_some_and(|task| task.is_solved) {
+                self.runs.save_progress(&self.lab);
+            }
+        }
+        let has_details = self.lab.selection().is_some() || self.lab.selected.cause().why.is_some();
+        if task.is_some() && self.layout.shows(Panel::Inspector) && !has_details {
+            self.layout.close_panel();
+        }
+        task
+    }
+
     /// Collects the data for all panels. Returns `true` if it differs from what was drawn last.
     pub(super) fn refresh(&mut self) -> bool {
         self.lab.follow();
+        let task = self.follow_task();
         let diagram = self
             .layout
             .shows(Panel::Spacetime)
@@ -127,6 +168,7 @@ impl App {
                 .map(crate::features::share::clip::Clip::seconds),
             last: last_typed(self.lab.cluster()),
             lesson: self.lab.lesson_position(),
+            task,
             live: self.live.view_data(&self.lab),
             speed: self.lab.speed(),
             seed: self.lab.cluster().seed(),

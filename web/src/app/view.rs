@@ -3,6 +3,7 @@
 use crate::app::{App, Msg};
 use crate::browser;
 use crate::features::branches::state as branches;
+use crate::features::challenges::controls as challenge;
 use crate::features::client::writing;
 use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
@@ -67,8 +68,10 @@ impl App {
                 crate::ui::widgets::focus(&first);
             }
         };
+        let onclick = (self.lab.director.is_in_challenge())
+            .then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));
         html! {
-            <div class="app" key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
+            <div class="app" {onclick} key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
                  data-size={self.lab.cluster().nodes().to_string()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={tour::in_chapter(&self.lab).then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.controls_real_cluster().then_some("true")}
@@ -197,8 +200,8 @@ impl App {
     /// Renders the text of a chapter, a challenge or a gallery card below the stage.
     fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
         let page = &self.page(ctx);
-        if !self.lab.director.is_in_lesson() {
-            return None;
+        if self.lab.director.is_in_challenge() {
+            return challenge::view(page, self.shown.lesson.as_ref()?, &self.lessons.tour.onpress());
         }
         self.lessons
             .tour

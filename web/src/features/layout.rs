@@ -85,6 +85,8 @@ pub enum Panel {
     Metrics,
     Settings,
     Legend,
+    /// The task of the open challenge. It is never a sheet.
+    Task,
 }
 
 #[derive(Debug)]
@@ -97,6 +99,8 @@ pub struct Layout {
     pub is_printing: bool,
     pub overlay: Option<Overlay>,
     pub tab: Panel,
+    /// The tab to which closing another one returns.
+    pub home_tab: Panel,
     pub sheet: Option<Panel>,
 }
 
@@ -108,6 +112,7 @@ impl Layout {
             is_printing: false,
             overlay: None,
             tab: Panel::Feed,
+            home_tab: Panel::Feed,
             sheet: None,
         }
     }
@@ -128,9 +133,9 @@ impl Layout {
         }
     }
 
-    /// Returns to the story, or on a phone closes the sheet.
+    /// Returns to the story or the task, or on a phone closes the sheet.
     pub const fn close_panel(&mut self) {
-        (self.tab, self.sheet) = (Panel::Feed, None);
+        (self.tab, self.sheet) = (self.home_tab, None);
     }
 
     /// Shows a panel. If it is already open as a sheet or is the legend, closes it.

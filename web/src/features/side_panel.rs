@@ -43,6 +43,6 @@ pub fn select(selection: Option<Selection>, lab: &mut Lab, layout: &mut Layout) 
     layout.tab = if selection.is_some() {
         Panel::Inspector
     } else {
-        Panel::Feed
+        layout.home_tab
     };
 }

@@ -26,6 +26,9 @@ const COMMANDS: [Command; 6] = [
 /// Commands of the inspector that exercises ask for. The tour has no inspector.
 const EXERCISE_COMMANDS: [Command; 2] = [Command::Remove, Command::TakeSnapshot];
 
+/// Commands of the inspector that challenges ask for. The inspector would replace their hints.
+const CHALLENGE_COMMANDS: [Command; 2] = [Command::TakeSnapshot, Command::Compact];
+
 /// The CSS selector of a node on the stage.
 pub(super) fn selector(node: NodeId) -> String {
     format!("[data-node=\"{}\"]", letter(node))
@@ -40,9 +43,11 @@ pub(super) fn view(
 ) -> Html {
     let facts = page.lab.facts_about(Some(node));
     let in_tour = tour::in_chapter(page.lab);
+    let is_move = |command: &Command| page.lab.director.is_in_challenge() && command.available(&facts);
     let commands = COMMANDS
         .into_iter()
-        .chain(EXERCISE_COMMANDS.into_iter().filter(|_| in_tour));
+        .chain(EXERCISE_COMMANDS.into_iter().filter(|_| in_tour))
+        .chain(CHALLENGE_COMMANDS.into_iter().filter(is_move));
     let run = send.reform(move |command| Msg::Run(node, command));
     html! {
         <Card key={format!("node {}", node.0)} label={texts::node_actions(node_name(node))} of={selector(node)}

@@ -1,4 +1,4 @@
-//! Texts of the challenge page.
+//! Texts of the challenges.
 
 use crate::features::challenges::content::Difficulty;
 use crate::i18n::Text;
@@ -10,6 +10,38 @@ pub const DESCRIPTION: Text = Text::new(
     "Mach den Cluster kaputt oder repariere ihn, mit so wenigen Zügen wie möglich.",
 );
 pub const START: Text = Text::new("Start", "Starten");
+pub const TASK: Text = Text::new("Task", "Aufgabe");
+pub const RUN: Text = Text::new("Run", "Weiter");
+pub const UNDO: Text = Text::new("Undo", "Zurück");
+pub const NEXT_CHALLENGE: Text = Text::new("Next challenge", "Nächste Aufgabe");
+pub const COPY_SOLUTION: Text = Text::new("Copy solution", "Lösung kopieren");
+pub const TIME_PAUSED: Text = Text::new(
+    "Time is paused. Make your moves, then press Run.",
+    "Die Zeit steht. Mach deine Züge und drücke dann Weiter.",
+);
+pub const TIME_RUNNING: Text = Text::new(
+    "Time is running to the next event that matters.",
+    "Die Zeit läuft bis zum nächsten wichtigen Ereignis.",
+);
+pub const SHOWN: Text = Text::new(
+    "That was the solution. Now try it yourself.",
+    "Das war die Lösung. Versuche es jetzt selbst.",
+);
+pub const CUT_COST_NOTE: Text = Text::new(
+    "each link counts as one move",
+    "jede Verbindung zählt als ein Zug",
+);
+
+pub fn rules(allowed: &str) -> String {
+    say!(
+        "Allowed: {allowed}. Right-click or hold a node for its menu. Time waits until you press Run or Space.",
+        "Erlaubt: {allowed}. Rechtsklick oder langes Drücken öffnet das Menü eines Knotens. Die Zeit wartet auf Weiter oder die Leertaste."
+    )
+}
+
+pub fn moves(moves: u32, par: u32) -> String {
+    say!("Moves: {moves} · best: {par}", "Züge: {moves} · Bestwert: {par}")
+}
 
 pub const fn difficulty(difficulty: Difficulty) -> Text {
     match difficulty {

@@ -13,7 +13,7 @@ use raft_lessons::{Kind, LessonAction, Progress};
 pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply {
     let stays_in_lesson = match press {
         Press::Continue => !has_ended(lab),
-        Press::Back | Press::TryAgain | Press::Show | Press::Hint | Press::Guess(_) => true,
+        Press::Back | Press::TryAgain | Press::Undo | Press::Show | Press::Hint | Press::Guess(_) => true,
         _ => false,
     };
     if !stays_in_lesson {
@@ -30,7 +30,7 @@ pub fn has_ended(lab: &Lab) -> bool {
 
 /// Returns `true` if readers may change the cluster: in an exercise or a challenge.
 pub fn is_hands_on(lab: &Lab) -> bool {
-    tour::in_exercise(lab) || matches!(lab.director.followed(), Some(OpenLesson::Challenge { .. }))
+    tour::in_exercise(lab) || lab.director.is_in_challenge()
 }
 
 /// Returns `true` if the open exercise or challenge may need a command from the client.

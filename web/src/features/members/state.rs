@@ -20,7 +20,8 @@ pub fn update(Msg::Change(change): Msg, lab: &mut Lab) -> Reply {
 
 /// Starts a node outside the cluster. It is selected, because the inspector then offers to let it join.
 pub fn add_spare_node(lab: &mut Lab) -> Reply {
-    if !lab.act(Action::AddNode) {
+    // In a challenge, the task stays in sight.
+    if !lab.act(Action::AddNode) || lab.director.is_in_challenge() {
         return Request::RunChanged.into();
     }
     let added = Selection::Node(NodeId(lab.cluster().nodes()));

@@ -73,8 +73,8 @@ impl Runs {
         };
         match lesson {
             OpenLesson::Tour { .. } => storage::save_tour(&fragment),
-            OpenLesson::Challenge { referee, .. } => {
-                if let Verdict::Solved { moves, .. } = referee.verdict() {
+            OpenLesson::Challenge { referee, game, .. } => {
+                if let (Verdict::Solved { moves, .. }, false) = (referee.verdict(), game.is_demo) {
                     storage::save_solved(&referee.challenge().name, moves);
                 }
             }

@@ -1,7 +1,6 @@
 //! The tour, the challenges and the glossary.
 
-mod caption;
-mod challenge;
+pub(crate) mod caption;
 mod chapter;
 mod chapters;
 pub mod glossary;

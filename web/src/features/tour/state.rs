@@ -2,11 +2,10 @@
 
 use crate::browser::{address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
-use crate::features::layout::Overlay;
+use crate::features::layout::{Overlay, zoom};
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
-use crate::features::tour::challenge::challenge_view;
 use crate::features::tour::chapter::{Buttons, chapter_view, tools};
 use crate::features::tour::chapters::chapters;
 use crate::features::tour::texts;
@@ -14,6 +13,7 @@ use crate::features::tour::view as lesson;
 use crate::features::tour::view::{Press, Section};
 use crate::lab::Lab;
 use crate::lab::command::Command;
+use crate::lab::director::challenge;
 use crate::lab::director::lesson::{CHALLENGES, LessonPosition, OpenLesson};
 use crate::lab::director::tour;
 use crate::stage::layout::Insets;
@@ -117,7 +117,7 @@ impl Tour {
         self.send.reform(Msg::Press)
     }
 
-    /// The panel that replaces the caption during a chapter or a challenge. `leave_slides` renders the button
+    /// The panel that replaces the caption during a chapter. `leave_slides` renders the button
     /// that ends a presentation.
     pub fn view(&self, page: &Page, at: &LessonPosition, leave_slides: fn(&Page) -> Html) -> Option<Html> {
         let onpress = self.onpress();
@@ -142,23 +142,7 @@ impl Tour {
                     &onpress,
                 )
             }
-            OpenLesson::Challenge {
-                referee,
-                hints,
-                number,
-            } => {
-                let next = number
-                    .map(|number| number + 1)
-                    .filter(|next| *next < CHALLENGES.len());
-                challenge_view(
-                    referee.challenge(),
-                    *hints,
-                    next,
-                    at,
-                    page.facts.playing,
-                    &onpress,
-                )
-            }
+            OpenLesson::Challenge { .. } => return None,
         })
     }
 
@@ -197,6 +181,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
         }
         Press::Back => lab.go_back(),
         Press::TryAgain => lab.try_again(),
+        Press::Undo => challenge::undo(lab),
         Press::Show => lab.show_solution(),
         Press::Hint => lab.director.hint(),
         Press::Guess(answer) => lab.guess(answer),
@@ -343,7 +328,7 @@ pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
         (true, _) => sentence_insets(compact),
         (false, false) => Insets {
             top: 58.0,
-            bottom: 204.0,
+            bottom: 124.0 * zoom(),
         },
         (false, true) => Insets {
             top: 52.0,

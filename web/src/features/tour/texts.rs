@@ -16,7 +16,6 @@ pub const TAKE_OVER: Text = Text::new("Open in lab", "Ins Labor");
 pub const AGAIN: Text = Text::new("Try again", "Noch einmal");
 pub const SHOW_ME: Text = Text::new("Show me", "Zeig es mir");
 pub const SHOWING: Text = Text::new("Watch: the solution is playing.", "Sieh zu: Die Lösung läuft.");
-pub const NEXT_CHALLENGE: Text = Text::new("Next challenge", "Nächste Aufgabe");
 pub const HINT: Text = Text::new("Hint", "Tipp");
 pub const DONE: Text = Text::new("Done.", "Geschafft.");
 pub const RIGHT: Text = Text::new("You were right.", "Du hattest recht.");
@@ -40,19 +39,6 @@ pub const GLOSSARY_SOURCES: Text = Text::new(
     "\u{a7} is a section of the Raft paper; the dissertation is Diego Ongaro's.",
     "\u{a7} steht für einen Abschnitt des Raft-Papers; die Dissertation ist die von Diego Ongaro.",
 );
-pub const TIME_PAUSED: Text = Text::new(
-    "Time is paused: make a move, or press Play first.",
-    "Die Zeit ist angehalten: Mach einen Zug oder lass sie erst laufen.",
-);
-pub const TIME_RUNNING: Text = Text::new(
-    "Time is running: make a move whenever you like.",
-    "Die Zeit läuft: Mach einen Zug, wann du willst.",
-);
-pub const CUT_COST_NOTE: Text = Text::new(
-    "each link counts as one move",
-    "jede Verbindung zählt als ein Zug",
-);
-pub const ALLOWED: Text = Text::new("Allowed", "Erlaubt");
 pub const LESSON_ERRORS: Text = Text::new(
     "This lesson cannot be opened",
     "Diese Lektion lässt sich nicht öffnen",
@@ -61,7 +47,6 @@ pub const LESSON_ERRORS_HELP: Text = Text::new(
     "Correct these lines, then open the file again:",
     "Korrigiere diese Zeilen und öffne die Datei dann noch einmal:",
 );
-pub const COPY_SOLUTION: Text = Text::new("Copy solution", "Lösung kopieren");
 
 pub fn stop_of(stop: usize, stops: usize) -> String {
     say!("{stop} of {stops}", "{stop} von {stops}")
@@ -83,26 +68,6 @@ pub fn first_in(chapter: usize, title: &str) -> String {
         "see chapter {chapter}: {title}",
         "siehe Kapitel {chapter}: {title}"
     )
-}
-
-pub fn moves(moves: u32, par: u32) -> String {
-    say!("Moves: {moves} · best: {par}", "Züge: {moves} · Bestwert: {par}")
-}
-
-/// Advice for a challenge that is not solved yet, although the user has already made as many moves as the
-/// best solution needs, or more.
-pub fn over_par_advice(moves: u32, par: u32) -> String {
-    if moves > par {
-        say!(
-            "More moves than the best solution. Continue, or go back in time to use fewer.",
-            "Mehr Züge als die beste Lösung. Mach weiter, oder geh in der Zeit zurück, um weniger zu brauchen."
-        )
-    } else {
-        say!(
-            "As many moves as the best solution. Let time run to see whether it works, or try again.",
-            "So viele Züge wie die beste Lösung. Lass die Zeit laufen, um zu sehen, ob es klappt, oder versuche es noch einmal."
-        )
-    }
 }
 
 // ---- the recap ----

@@ -12,6 +12,8 @@ pub enum Press {
     Back,
     /// Restart the challenge, or the current step of the chapter.
     TryAgain,
+    /// Take back the last move of the challenge.
+    Undo,
     /// Show the solution.
     Show,
     Hint,

@@ -2,6 +2,7 @@
 //! commands by default.
 
 use crate::i18n;
+use crate::lab::director::challenge;
 use crate::lab::topology::links::{Cut, links};
 use crate::lab::{Lab, Wall};
 use crate::ui::format::with_capital;
@@ -22,7 +23,7 @@ impl Lab {
         }
         let at = self.history.run.position();
         let before = self.history.before_acting();
-        let starts = self.awaits_first_move();
+        let place = self.history.run.place();
         match self.history.run.act(action) {
             Ok(event) => {
                 self.narration
@@ -30,7 +31,7 @@ impl Lab {
                     .credit_user(self.history.run.cluster().journal().get(event));
                 self.narration.notice = None;
                 self.fork(before, at);
-                self.playback.playing |= starts;
+                challenge::note_move(self, place);
                 self.check_lesson_progress();
                 true
             }

@@ -7,9 +7,9 @@ use crate::i18n::{self, Text};
 use crate::lab::Lab;
 use crate::lab::command::Allowed;
 use crate::lab::director::Director;
+use crate::lab::director::challenge::{self, Game};
 use crate::lab::director::focus::Focus;
 use crate::lab::director::tour;
-use crate::lab::history::branches::INACTIVE_BRANCH_CHECKPOINTS;
 use crate::lab::playback::clock::Speed;
 use crate::lab::texts;
 pub use raft_lessons::TOUR;
@@ -50,8 +50,7 @@ pub enum OpenLesson {
         referee: Box<Referee>,
         /// Index in [`CHALLENGES`], or `None` for the user's own challenge.
         number: Option<usize>,
-        /// Number of hints that are shown.
-        hints: usize,
+        game: Box<Game>,
     },
 }
 
@@ -65,12 +64,14 @@ pub struct LessonPosition {
     pub answer: Option<usize>,
     pub guessed: Option<usize>,
     pub is_hint_shown: bool,
-    /// `true` while the solution of an exercise plays.
+    /// `true` while the solution of an exercise or a challenge plays.
     pub showing: bool,
     /// Verdict on the challenge, and the cost of the moves so far.
     pub verdict: Option<(Verdict, u32)>,
     /// Number of hints that are shown.
     pub hints: usize,
+    /// The move or the event at which the challenge has paused.
+    pub news: Option<String>,
     pub focus: Focus,
 }
 
@@ -105,15 +106,19 @@ impl Director {
 
     /// Returns `true` if the open challenge is lost. Restarting it or going back in time reopens it.
     pub fn has_lost(&self) -> bool {
-        matches!(&self.lesson, Some(OpenLesson::Challenge { referee, .. }) if matches!(referee.verdict(), Verdict::Foul(_)))
+        matches!(&self.lesson, Some(OpenLesson::Challenge { game, .. }) if game.loss.is_some())
+    }
+
+    pub const fn is_in_challenge(&self) -> bool {
+        matches!(self.lesson, Some(OpenLesson::Challenge { .. }))
     }
 
     /// Shows the next hint.
     pub fn hint(&mut self) {
         match &mut self.lesson {
             Some(OpenLesson::Tour { is_hint_shown, .. }) => *is_hint_shown = true,
-            Some(OpenLesson::Challenge { referee, hints, .. }) => {
-                *hints = (*hints + 1).min(referee.challenge().hints.len());
+            Some(OpenLesson::Challenge { referee, game, .. }) => {
+                game.hints = (game.hints + 1).min(referee.challenge().hints.len());
             }
             None => {}
         }
@@ -168,9 +173,12 @@ impl Lab {
                 self.director.lesson = Some(OpenLesson::Challenge {
                     referee: Box::new(referee),
                     number,
-                    hints: 0,
+                    game: Box::default(),
                 });
                 self.set_slowness(slowness);
+                if self.speed() == Speed::default() {
+                    self.set_speed(Speed::AUTO);
+                }
                 self.playback.playing = false;
             }
             Err(error) => self.show_error(error.to_string()),
@@ -204,17 +212,19 @@ impl Lab {
                 showing: *shown && guide.progress() == Progress::Tries,
                 verdict: None,
                 hints: 0,
+                news: None,
                 focus: self.focus(),
             },
-            OpenLesson::Challenge { referee, hints, .. } => LessonPosition {
+            OpenLesson::Challenge { referee, game, .. } => LessonPosition {
                 stop: 0,
                 progress: Progress::Tries,
                 answer: None,
                 guessed: None,
                 is_hint_shown: false,
-                showing: false,
+                showing: game.is_demo,
                 verdict: Some((referee.verdict(), referee.moves(&self.history.run))),
-                hints: *hints,
+                hints: game.hints,
+                news: game.news(referee, &self.history.run),
                 focus: Focus::default(),
             },
         })
@@ -229,12 +239,6 @@ impl Lab {
         }
     }
 
-    /// Returns `true` at the start of a challenge. The first move starts the clock. Later moves respect a pause,
-    /// because some challenges need several moves at one instant.
-    pub(crate) fn awaits_first_move(&self) -> bool {
-        matches!(&self.director.lesson, Some(OpenLesson::Challenge { referee, .. }) if self.history.run.place() == referee.begins())
-    }
-
     /// Returns the reason why the open lesson refuses an action. The tour and the cards allow actions only in
     /// exercises, because their sentences describe one run. A challenge may forbid this kind of action, or
     /// start after the current instant.
@@ -244,18 +248,14 @@ impl Lab {
             return (is_built_in && guide.progress() != Progress::Tries)
                 .then(|| texts::STEP_IS_WATCH_ONLY.to_owned());
         }
-        let Some(OpenLesson::Challenge { referee, .. }) = &self.director.lesson else {
+        let Some(OpenLesson::Challenge { referee, game, .. }) = &self.director.lesson else {
             return None;
         };
-        if self.history.run.place() < referee.begins() {
-            return Some(texts::CHALLENGE_NOT_STARTED.to_owned());
-        }
-        let allowed = referee.challenge().allowed.iter().copied();
-        (!referee.allows(action)).then(|| texts::only(allowed))
+        game.refusal(referee, &self.history.run, action)
     }
 
     /// Advances the run to `to`. Stops earlier if the current step of the chapter is complete or the
-    /// challenge is decided. If neither a chapter nor an unsolved challenge is open, returns `false` and does
+    /// challenge pauses. If neither a chapter nor an unsolved challenge is open, returns `false` and does
     /// not advance the run.
     pub(crate) fn follow_lesson(&mut self, to: Instant) -> bool {
         match &mut self.director.lesson {
@@ -271,10 +271,9 @@ impl Lab {
             {
                 return false;
             }
-            Some(OpenLesson::Challenge { referee, .. }) => {
-                if referee.advance(&mut self.history.run, to) != Verdict::Open {
-                    self.playback.playing = false;
-                }
+            Some(OpenLesson::Challenge { referee, game, .. }) => {
+                let skips_waits = self.playback.clock.speed == Speed::AUTO;
+                self.playback.playing &= game.advance(referee, &mut self.history.run, to, skips_waits);
             }
         }
         true
@@ -289,7 +288,7 @@ impl Lab {
                 guide.look(&self.history.run);
                 false
             }
-            Some(OpenLesson::Challenge { referee, .. }) => referee.look(&self.history.run) != Verdict::Open,
+            Some(OpenLesson::Challenge { referee, game, .. }) => game.judge(referee, &self.history.run),
             None => false,
         };
         self.playback.playing &= !decided;
@@ -349,25 +348,10 @@ impl Lab {
         self.narration.notice = None;
         match &mut self.director.lesson {
             Some(OpenLesson::Tour { guide, .. }) => guide.again(&mut self.history.run),
-            Some(OpenLesson::Challenge { referee, .. }) => {
-                let begins = referee.begins();
-                // Move the old actions to a separate branch. If they stayed in this run, they would be
-                // repeated when it continues.
-                let acted = self.history.run.actions().len() > begins.actions;
-                let before = acted.then(|| self.history.run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
-                self.history.run.go_to(begins);
-                if before.is_some() {
-                    self.history.run.forget_ahead();
-                }
-                referee.look(&self.history.run);
-                self.fork(before, self.history.run.position());
-            }
+            Some(OpenLesson::Challenge { .. }) => return challenge::restart(self),
             None => return,
         }
         self.after_move(true);
-        if matches!(self.director.lesson, Some(OpenLesson::Challenge { .. })) {
-            self.playback.playing = false;
-        }
     }
 
     /// Performs the exercise or solves the challenge, to show the user how.
@@ -376,10 +360,7 @@ impl Lab {
             Some(OpenLesson::Tour { guide, .. }) => guide
                 .show(&mut self.history.run)
                 .map_err(|stuck| stuck.to_string()),
-            Some(OpenLesson::Challenge { referee, .. }) => {
-                let solved = referee.solve(&mut self.history.run).map(drop);
-                solved.map_err(|error| error.to_string())
-            }
+            Some(OpenLesson::Challenge { .. }) => return challenge::play_solution(self),
             None => return,
         };
         let plays = shown.is_ok();

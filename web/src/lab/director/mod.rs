@@ -1,5 +1,6 @@
 //! Who directs the run in place of the visitor: a lesson, a gallery card or a real cluster.
 
+pub mod challenge;
 pub mod focus;
 pub mod gallery;
 pub(super) mod home;

@@ -11,6 +11,18 @@ pub const MUST_NOT_HAPPEN: Text = Text::new(
     "That must not happen in this challenge. Try again.",
     "Das darf in dieser Aufgabe nicht geschehen. Versuche es noch einmal.",
 );
+pub const CLIENT_ANSWERED: Text = Text::new(
+    "Lost: the client has its answer, and will not ask again.",
+    "Verloren: Der Client hat seine Antwort und fragt nicht noch einmal.",
+);
+pub const NO_NEWS: Text = Text::new(
+    "Time has passed, with no new leader and no answer. Your move.",
+    "Zeit ist vergangen, ohne neuen Leader und ohne Antwort. Du bist am Zug.",
+);
+pub const SOLUTION_IS_WATCH_ONLY: Text = Text::new(
+    "This is the solution. To make your own moves, press Try again.",
+    "Das ist die Lösung. Für eigene Züge drücke Noch einmal.",
+);
 pub const STEP_IS_WATCH_ONLY: Text = Text::new(
     "This step is for watching. To change the cluster, open it in the lab.",
     "Dieser Schritt ist zum Zuschauen. Um den Cluster zu ändern, öffne ihn im Labor.",

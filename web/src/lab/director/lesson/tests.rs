@@ -230,22 +230,6 @@ fn challenge_refuses_forbidden_actions_and_names_allowed_ones() {
     assert!(matches!(at(&lab).verdict, Some((Verdict::Open, 1))));
 }
 
-#[test]
-fn first_move_of_a_challenge_starts_the_clock_and_later_moves_respect_a_pause() {
-    let mut lab = lab();
-    lab.begin_challenge(OpenLesson::challenge(1).unwrap(), Some(1));
-    lab.act(Action::Stop { node: NodeId(1) });
-    assert!(!lab.playing(), "a refused move starts nothing");
-    lab.toggle_link(NodeId(1), NodeId(2));
-    assert!(lab.playing());
-    lab.play(false);
-    lab.toggle_link(NodeId(1), NodeId(3));
-    assert!(!lab.playing());
-    lab.try_again();
-    lab.toggle_link(NodeId(1), NodeId(2));
-    assert!(lab.playing());
-}
-
 /// A recording with actions before the start of the challenge would not count as a solution.
 #[test]
 fn action_before_the_start_of_a_challenge_is_refused() {
@@ -311,6 +295,7 @@ fn run_can_continue_after_a_challenge_is_solved() {
     let mut lab = lab();
     lab.begin_challenge(OpenLesson::challenge(0).unwrap(), Some(0));
     lab.show_solution();
+    (0..100).for_each(|_| lab.frame(100_000));
     let solved = lab.now();
     assert!(!lab.playing());
     lab.play(true);

@@ -1,0 +1,104 @@
+//! The controls of the open challenge, below the stage.
+
+use crate::features::challenges::{task, texts};
+use crate::features::page::Page;
+use crate::features::request::Request;
+use crate::features::tour::texts as tour_texts;
+use crate::features::tour::view::{Press, button};
+use crate::i18n;
+use crate::lab::command::Command;
+use crate::lab::director::lesson::{CHALLENGES, LessonPosition, OpenLesson};
+use crate::ui::icons::Icon;
+use crate::ui::keys::target;
+use raft_lessons::Verdict;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+/// Returns `None` if no challenge is open. Where the page has no side panel, the task follows the controls.
+pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Option<Html> {
+    let OpenLesson::Challenge {
+        referee,
+        game,
+        number,
+    } = page.lab.director.followed()?
+    else {
+        return None;
+    };
+    let (challenge, (verdict, moves), playing) = (referee.challenge(), at.verdict?, page.facts.playing);
+    let is_over = verdict != Verdict::Open || game.loss.is_some();
+    let (state, says) = match (game.loss, is_over, game.is_demo) {
+        (Some(loss), ..) => ("foul", loss.to_owned()),
+        (None, true, true) => ("shown", texts::SHOWN.to_owned()),
+        (None, true, false) => ("solved", i18n::solved(moves, challenge.par)),
+        (None, false, _) => {
+            let otherwise = if playing {
+                texts::TIME_RUNNING
+            } else {
+                texts::TIME_PAUSED
+            };
+            ("open", at.news.clone().unwrap_or_else(|| otherwise.to_owned()))
+        }
+    };
+    let is_won = state == "solved";
+    let next = number
+        .map(|number| number + 1)
+        .filter(|next| *next < CHALLENGES.len());
+    let can_undo = !game.is_demo && page.lab.run().place() > referee.begins();
+    let main = match next {
+        Some(next) if is_won => button(
+            "course-next",
+            texts::NEXT_CHALLENGE,
+            "strong",
+            Press::Challenge(next),
+            onpress,
+        ),
+        _ if is_over => button(
+            "course-again",
+            tour_texts::AGAIN,
+            "strong",
+            Press::TryAgain,
+            onpress,
+        ),
+        _ => html! {
+            <button type="button" class="button strong" data-command="course-run" aria-keyshortcuts="Space"
+                    onclick={page.on(|_| Request::Command(Command::Play))}>
+                { if playing { Icon::Pause } else { Icon::Play }.html() }{ if playing { i18n::PAUSE } else { texts::RUN } }
+            </button>
+        },
+    };
+    let (name, label, press) = if is_won {
+        ("course-proof", texts::COPY_SOLUTION, Press::CopySolution)
+    } else if game.is_demo && !is_over {
+        ("course-again", tour_texts::AGAIN, Press::TryAgain)
+    } else if game.hints < challenge.hints.len() {
+        ("course-hint", tour_texts::HINT, Press::Hint)
+    } else {
+        ("course-show", tour_texts::SHOW_ME, Press::Show)
+    };
+    Some(html! {
+        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state}>
+            <p class={classes!("course-news", is_won.then_some("course-solved"))} data-standing="" aria-live="polite">
+                if is_won { { Icon::Tick.html() } }
+                { says }
+            </p>
+            <div class="course-buttons">
+                <button type="button" class="button" data-command="course-undo" disabled={!can_undo}
+                        onclick={onpress.reform(|_| Press::Undo)}>{ texts::UNDO }</button>
+                { main }
+                { button(name, label, "", press, onpress) }
+            </div>
+            if page.layout.compact || page.layout.slides || page.embedded {
+                <div class="scroll">{ task::view(page, onpress) }</div>
+            }
+        </div>
+    })
+}
+
+/// Takes the focus from a button that a pointer has pressed, so that Space runs time instead of repeating a move.
+pub fn release_focus(event: &MouseEvent) {
+    let pressed = target(event).and_then(|target| target.closest(":is(.main, .handy) button").ok().flatten());
+    if let Some(pressed) = pressed.filter(|_| event.detail() > 0) {
+        let _ = pressed.unchecked_ref::<HtmlElement>().blur();
+    }
+}

@@ -1,0 +1,99 @@
+//! The panel with the task of the open challenge.
+
+use crate::features::challenges::texts;
+use crate::features::command_button::CommandButton;
+use crate::features::page::Page;
+use crate::features::request::Request;
+use crate::features::tour::caption::rich_text;
+use crate::features::tour::texts as tour_texts;
+use crate::features::tour::view::{Press, button};
+use crate::i18n::language;
+use crate::lab::command::Command;
+use crate::lab::director::challenge::{moves, name_of};
+use crate::lab::director::lesson::OpenLesson;
+use crate::lab::texts as lab_texts;
+use raft_lessons::{Kind, Verdict};
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Moves that have no gesture on the stage.
+const MEMBER_COMMANDS: [Command; 2] = [Command::AddSpareNode, Command::ChangeMembers];
+
+pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
+    let Some(OpenLesson::Challenge { referee, game, .. }) = page.lab.director.followed() else {
+        return Html::default();
+    };
+    let (challenge, run) = (referee.challenge(), page.lab.run());
+    let is_solved = matches!(referee.verdict(), Verdict::Solved { .. });
+    let learned = challenge.learned().filter(|_| is_solved);
+    let is_playing = !is_solved && !game.is_demo;
+    let allowed = challenge.allowed.iter().map(|kind| match kind {
+        Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), texts::CUT_COST_NOTE),
+        _ => lab_texts::kind(*kind).to_owned(),
+    });
+    let items: Vec<Html> = if is_playing {
+        challenge
+            .hints
+            .iter()
+            .take(game.hints)
+            .map(|hint| rich_text(hint, onpress))
+            .collect()
+    } else {
+        moves(referee, run)
+            .iter()
+            .map(|made| name_of(made).into())
+            .collect()
+    };
+    html! {
+        <div class="task">
+            <p class="course-caption" data-caption="" aria-live="polite">
+                if learned.is_none() { <b>{ challenge.title.plain(language()) }{ ": " }</b> }
+                { rich_text(learned.unwrap_or(&challenge.task), onpress) }
+            </p>
+            <p class="quiet">
+                <b>{ texts::moves(referee.moves(run), challenge.par) }{ ". " }</b>
+                if is_playing { { texts::rules(&allowed.collect::<Vec<_>>().join(", ")) } }
+            </p>
+            <Steps {items} follows_end={!is_solved} />
+            <div class="task-buttons">
+                if is_playing && !page.embedded && challenge.allowed.contains(&Kind::Members) {
+                    { for MEMBER_COMMANDS.map(|command| html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }) }
+                }
+                { button("course-again", tour_texts::AGAIN, "quiet-button", Press::TryAgain, onpress) }
+                if !page.embedded {
+                    { button("course-challenges", tour_texts::CHALLENGES, "quiet-button", Press::Challenges, onpress) }
+                    { button("course-take-over", tour_texts::TAKE_OVER, "quiet-button", Press::TakeOver, onpress) }
+                }
+            </div>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct StepsProps {
+    items: Vec<Html>,
+    /// Whether the panel scrolls to the last item, or else to its top.
+    follows_end: bool,
+}
+
+/// The numbered hints or moves.
+#[component]
+fn Steps(props: &StepsProps) -> Html {
+    let list = use_node_ref();
+    let followed = if props.follows_end { props.items.len() } else { 0 };
+    use_effect_with((followed, list.clone()), |(followed, list)| {
+        // `scrollIntoView` would also scroll the page, and the nodes out of sight.
+        if let Some(list) = list.cast::<Element>()
+            && let Ok(Some(panel)) = list.closest(".scroll")
+        {
+            let below = list
+                .next_element_sibling()
+                .map_or(0, |buttons| buttons.client_height());
+            let end = panel.scroll_height() - panel.client_height() - below;
+            panel.set_scroll_top(if *followed == 0 { 0 } else { end });
+        }
+    });
+    html! {
+        <ol class="task-steps" ref={list} aria-live="polite">{ for props.items.iter().map(|item| html! { <li>{ item.clone() }</li> }) }</ol>
+    }
+}
