@@ -480,7 +480,7 @@ test("a word opens its glossary entry, and the entry opens the stop that introdu
   await page.keyboard.press("Escape");
   await at(lab, "tour/write/promise");
   await page.locator("dfn").filter({ hasText: "committed" }).click();
-  await expect(glossary.locator("[data-word]")).toHaveCount(44);
+  await expect(glossary.locator("[data-word]")).toHaveCount(52);
   await expect(glossary.locator('[data-word="commit"] button')).toBeFocused();
   await expect(glossary.locator('[data-word="commit"]')).toContainText("\u00a75.4.2");
   expect(await findings(lab)).toEqual([]);
@@ -491,6 +491,21 @@ test("a word opens its glossary entry, and the entry opens the stop that introdu
   await page.locator("dfn").first().focus();
   await page.keyboard.press("Enter");
   await expect(glossary).toHaveCount(1);
+});
+
+test("the glossary answers common questions of learners, each at an address", async ({ lab, page }) => {
+  for (const [word, answer] of Object.entries({
+    lastlogindex: "prevLogIndex is in AppendEntries",
+    majority: "A stopped node still counts",
+    commitindex: "need not be saved",
+    term: "skips their terms",
+  })) {
+    await loadAfresh(page, `./#glossary/${word}`);
+    const marked = page.locator('[data-dialog="glossary"] [aria-current="true"]');
+    await expect(marked).toContainText(answer);
+    await expect(marked).toBeInViewport({ ratio: 0.9 });
+  }
+  expect(await findings(lab)).toEqual([]);
 });
 
 /** Swipes with one finger from the middle of an element, by an offset in pixels. */

@@ -1,8 +1,10 @@
 //! Conditions of lessons and challenges: events that must have happened, and states that the cluster must
 //! have. They are evaluated from the journal and the nodes.
 
+pub(crate) mod cause;
 pub(crate) mod node_state;
 
+use crate::condition::cause::Because;
 use crate::condition::node_state::NodeState;
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::{NodeNames, NodeRef};
@@ -15,6 +17,7 @@ use std::fmt;
 pub struct Condition {
     pub(crate) parts: Vec<ConditionPart>,
     pub(crate) node_states: Vec<NodeState>,
+    pub(crate) causes: Vec<Because>,
     pub(crate) written: String,
 }
 
@@ -94,6 +97,10 @@ impl Condition {
     pub fn is_met(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
         self.parts.iter().all(|part| part.is_met(cluster, since, names))
             && self.node_states.iter().all(|state| state.is_met(cluster, names))
+            && self
+                .causes
+                .iter()
+                .all(|cause| cause.is_met(cluster, since.0, names))
     }
 
     /// Returns the time that must pass at least.
@@ -105,7 +112,8 @@ impl Condition {
         spans.max()
     }
 
-    /// Returns the parts, which must all be true. Those about a node's term, vote, entries or values are left out.
+    /// Returns the parts, which must all be true. Those about a node's term, vote, entries or values are left out,
+    /// and so are those with `because`.
     #[must_use]
     pub fn parts(&self) -> &[ConditionPart] {
         &self.parts

@@ -1,7 +1,7 @@
 //! Events that a lesson can wait for: their names, and functions that recognise them in the journal. To add
 //! an event, add a line to `EVENTS`.
 
-use raft_sim::raft::{CommitReason, MessageKind};
+use raft_sim::raft::{CommitReason, MessageKind, RoleReason, VoteRefusal};
 use raft_sim::{Event, EventKind, PacketKind, Record, Role};
 
 #[derive(Clone, Copy)]
@@ -88,6 +88,12 @@ pub(crate) const EVENTS: &[LessonEvent] = &[
     event("sends entries", |what| matches!(what, EventKind::Sent(packet) if packet.entries > 0)),
     event("writes stall", |what| matches!(what, EventKind::WritesStalled { .. })),
     event("writes resume", |what| matches!(what, EventKind::WritesResumed { .. })),
+    event("hears a heartbeat reply", |what| arrives(what, MessageKind::HeartbeatReply)),
+    event("times out", |what| matches!(what, EventKind::Node(Event::RoleChanged { why: RoleReason::ElectionTimeout { .. }, .. }))),
+    event("misses a majority", |what| matches!(what, EventKind::Node(Event::RoleChanged { why: RoleReason::NoQuorum { .. }, .. }))),
+    event("keeps its vote", |what| matches!(what, EventKind::Node(Event::VoteRefused { why: VoteRefusal::AlreadyVoted { .. }, .. }))),
+    event("keeps its leader", |what| matches!(what, EventKind::Node(Event::VoteRefused { why: VoteRefusal::HearsLeader { .. } | VoteRefusal::LeaderKnown { .. }, .. }))),
+    event("sees an older log", |what| matches!(what, EventKind::Node(Event::VoteRefused { why: VoteRefusal::LogBehind { .. }, .. }))),
 ];
 
 fn becomes(what: &EventKind, role: Role) -> bool {

@@ -2,6 +2,7 @@
 
 use super::words::{Words, unknown_node};
 use super::{node_state, suggest};
+use crate::condition::cause::{Because, EventPattern};
 use crate::condition::{Condition, ConditionPart, Membership};
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::NodeRef;
@@ -76,15 +77,35 @@ pub(super) fn read_claim(text: &str, node_names: &[String], nodes: u32) -> Resul
     let mut condition = Condition {
         parts: Vec::new(),
         node_states: Vec::new(),
+        causes: Vec::new(),
         written: text.to_owned(),
     };
     for part in text.split(" and ").map(str::trim) {
+        if let Some((effect, cause)) = part.split_once(" because ") {
+            condition.causes.push(Because {
+                effect: single_event(effect, node_names, nodes)?,
+                cause: single_event(cause, node_names, nodes)?,
+            });
+            continue;
+        }
         match node_state::read(part, node_names, nodes)? {
             Some(state) => condition.node_states.push(state),
             None => condition.parts.push(read_part(part, node_names, nodes)?),
         }
     }
     Ok(condition)
+}
+
+/// Parses one side of `because`.
+fn single_event(text: &str, node_names: &[String], nodes: u32) -> Result<EventPattern, String> {
+    if node_state::read(text, node_names, nodes)?.is_none()
+        && let ConditionPart::Happened { who, what, times: 1 } = read_part(text, node_names, nodes)?
+    {
+        return Ok(EventPattern { who, what });
+    }
+    Err(format!(
+        "`because` joins two single events, and \"{text}\" is not one: `B is elected because C votes`"
+    ))
 }
 
 fn read_part(text: &str, node_names: &[String], nodes: u32) -> Result<ConditionPart, String> {

@@ -2,8 +2,9 @@
 //! `autoplay` checks each claim at every event. These tests make sure that there are claims to check.
 
 use crate::chapters::chapters;
-use raft_lessons::{CORE_CHAPTERS, Caption, Chapter, Piece, Sign, Stop, autoplay};
+use raft_lessons::{CORE_CHAPTERS, Caption, Chapter, ConditionPart, Guide, Piece, Sign, Stop, autoplay};
 use raft_sim::story::Language;
+use raft_sim::{Action, Event, EventKind, Observed, Role};
 
 fn stops(chapters: &[(String, Chapter)]) -> impl Iterator<Item = (String, &Stop)> {
     chapters.iter().flat_map(|(_, chapter)| {
@@ -80,6 +81,8 @@ fn claim_that_is_false_for_a_moment_is_reported_with_its_line() {
         "always: A is in term 1 and A voted for A and not B campaigns",
         "finally: A leads and B has start at 1 and B has term 1 at 1 and entry 1 of B is committed",
         "finally: B matches A and B has matchIndex 1 and B has nextIndex 2 and C is voter for A",
+        "finally: A is elected because votes and B votes because A campaigns",
+        "finally: B applies because A sends entries",
     ] {
         assert_eq!(check(claim), Ok(()));
     }
@@ -97,6 +100,10 @@ fn claim_that_is_false_for_a_moment_is_reported_with_its_line() {
         "finally: B has matchIndex 2",
         "finally: B has nextIndex 1",
         "finally: not C is voter for A",
+        "finally: B is elected because votes",
+        "finally: B votes because C votes",
+        "finally: C votes because B votes",
+        "finally: A campaigns because A is elected",
     ] {
         let fault = check(claim).expect_err(claim);
         assert!(
@@ -179,5 +186,118 @@ fn core_tour_uses_no_word_of_the_glossary_before_the_step_that_links_it() {
             );
         }
         linked.extend(new);
+    }
+}
+
+/// A step counts as one sentence, even if it has two full stops.
+#[test]
+fn first_two_chapters_average_at_most_twelve_words_a_step() {
+    let chapters = chapters();
+    for language in [Language::English, Language::German] {
+        let counts = Vec::from_iter(stops(&chapters[..2]).map(|(_, stop)| stop.caption.words(language)));
+        assert!(
+            counts.iter().sum::<usize>() <= 12 * counts.len(),
+            "{language:?}: {counts:?}"
+        );
+    }
+}
+
+/// Each chapter has its own term 1, and chapter 2 has taught that a term has one leader.
+#[test]
+fn core_chapters_after_the_first_election_begin_by_naming_a_new_cluster() {
+    for (name, chapter) in &chapters()[2..CORE_CHAPTERS] {
+        let first = chapter.stops[0].caption.plain(Language::English);
+        assert!(first.contains("new cluster"), "{name}: {first}");
+    }
+}
+
+#[test]
+fn core_tour_links_both_requests_and_the_five_safety_properties() {
+    let chapters = chapters();
+    for word in [
+        "requestvote",
+        "appendentries",
+        "election safety",
+        "leader append-only",
+        "log matching",
+        "leader completeness",
+        "state machine safety",
+    ] {
+        let mut core = chapters[..CORE_CHAPTERS].iter();
+        assert!(
+            core.any(|(_, chapter)| chapter.first_with(word).is_some()),
+            "{word}"
+        );
+    }
+}
+
+/// A sentence may also explain why nothing happens. Its claim then names the event that stays away.
+#[test]
+fn sentence_that_explains_an_event_claims_its_cause() {
+    let is_absence = |part: &ConditionPart| matches!(part, ConditionPart::Not(part) if matches!(**part, ConditionPart::Happened { .. }));
+    let mut missing = Vec::new();
+    for (name, stop) in stops(&chapters()).filter(|(_, stop)| stop.wait.is_some()) {
+        let text = stop.caption.plain(Language::English).to_lowercase();
+        let explains = words(&text)
+            .iter()
+            .any(|word| ["so", "because", "when"].contains(word));
+        let mut conditions = stop.claims().iter().map(|claim| &claim.condition);
+        if explains
+            && !conditions
+                .any(|one| one.to_string().contains(" because ") || one.parts().iter().any(is_absence))
+        {
+            missing.push(name);
+        }
+    }
+    assert!(missing.is_empty(), "no claim has a cause: {missing:?}");
+}
+
+#[test]
+fn chain_of_causes_ends_at_a_timer() {
+    let is_cause = |cause: &str| {
+        let head = "chapter: a\ntitle: A\nsummary: A.\nstop: one\nsay: One.\nprepare: wait all agree";
+        let step = "prepare: wait passed 200ms\ndo: stop leader\nwait: campaigns";
+        autoplay::check(&format!("{head}\n{step}\nfinally: campaigns because {cause}")).is_ok()
+    };
+    assert!(is_cause("times out") && !is_cause("hears a heartbeat"));
+}
+
+#[test]
+fn because_is_refused_unless_it_joins_two_single_events() {
+    for side in ["A leads", "A is in term 1", "votes x2", "not votes"] {
+        for claim in [format!("{side} because votes"), format!("votes because {side}")] {
+            let lesson = format!("chapter: a\ntitle: A\nsummary: A.\nstop: one\nsay: One.\nfinally: {claim}");
+            let fault = Chapter::parse(&lesson).expect_err(&claim).to_string();
+            assert!(fault.starts_with("line 6: `because` joins"), "{fault}");
+        }
+    }
+}
+
+#[test]
+fn core_tour_hides_no_election_and_no_dropped_message_between_two_steps() {
+    for (name, chapter) in chapters().into_iter().take(CORE_CHAPTERS).skip(1) {
+        let (mut guide, mut run) = Guide::new(chapter, None).expect("its settings are valid");
+        guide.begin(&mut run).expect("it begins");
+        while !guide.is_last() {
+            guide.skip(&mut run).expect("it ends");
+            let end = run.cluster().journal().end();
+            guide.next(&mut run).expect("it goes on");
+            let cluster = run.cluster();
+            let mut unseen = cluster
+                .journal()
+                .since(end)
+                .filter(|record| record.at < cluster.now());
+            let hidden = unseen.find(|record| {
+                matches!(
+                    record.what,
+                    EventKind::Acted(Action::DropMessage { .. })
+                        | EventKind::Node(Event::RoleChanged {
+                            to: Role::Candidate,
+                            ..
+                        })
+                )
+            });
+            assert_eq!(hidden, None, "{name}: {}", guide.stop().name);
+        }
     }
 }

@@ -130,6 +130,7 @@ pub const WAIT_UNTIL_APPLIED: Text =
     Text::new("Answer after applying entry", "Antwort nach Anwenden von Eintrag");
 pub const PREVIOUS: Text = Text::new("Previous entry", "Voriger Eintrag");
 pub const LEADER_COMMIT: Text = Text::new("Leader's commit index", "Commit-Index des Leaders");
+pub const MAY_COMMIT: Text = Text::new("May commit up to", "Darf committen bis");
 pub const SENDER_LAST: Text = Text::new("Sender's last entry", "Letzter Eintrag des Absenders");
 pub const GRANTED: Text = Text::new("Granted", "Gewährt");
 pub const LEADERSHIP_TRANSFER: Text = Text::new("Leadership transfer", "Übergabe der Führung");
@@ -167,19 +168,22 @@ pub const NOT_IN_FLIGHT: Text = Text::new(
 /// Label for screen readers.
 pub const MESSAGE_ACTIONS: Text = Text::new("Actions for this message", "Aktionen für diese Nachricht");
 
-/// Names the paper's RPC for a message. `None` if the paper has none.
+/// Names the paper's RPC for a message, and how ours differs. `None` if the paper has none.
 pub fn rpc(kind: PacketKind) -> Option<String> {
     let reply = |name| say!("the reply to {name}", "die Antwort auf {name}");
     let name = match kind {
         PacketKind::Raft(MessageKind::RequestVote) => "RequestVote".to_owned(),
         PacketKind::Raft(MessageKind::RequestVoteReply) => reply("RequestVote"),
         PacketKind::Raft(MessageKind::AppendEntries) => "AppendEntries".to_owned(),
-        PacketKind::Raft(MessageKind::Heartbeat) => {
-            say!("AppendEntries without entries", "AppendEntries ohne Einträge")
-        }
-        PacketKind::Raft(MessageKind::AppendEntriesReply | MessageKind::HeartbeatReply) => {
-            reply("AppendEntries")
-        }
+        PacketKind::Raft(MessageKind::AppendEntriesReply) => reply("AppendEntries"),
+        PacketKind::Raft(MessageKind::Heartbeat) => say!(
+            "an empty AppendEntries, whose prevLogIndex and prevLogTerm the follower must check. Ours is safe without that check: its commit index never exceeds what this follower has confirmed (matchIndex).",
+            "ein leeres AppendEntries, dessen prevLogIndex und prevLogTerm der Follower prüfen muss. Unser Heartbeat ist ohne Prüfung sicher: Sein Commit-Index übersteigt nie, was dieser Follower bestätigt hat (matchIndex)."
+        ),
+        PacketKind::Raft(MessageKind::HeartbeatReply) => say!(
+            "the reply to AppendEntries, which says whether the logs match. Ours says nothing about the log, so it never raises matchIndex.",
+            "die Antwort auf AppendEntries, die sagt, ob die Logs passen. Unsere sagt nichts über das Log und erhöht daher nie den matchIndex."
+        ),
         PacketKind::Raft(MessageKind::InstallSnapshot) | PacketKind::Chunk => "InstallSnapshot".to_owned(),
         PacketKind::ChunkReply => reply("InstallSnapshot"),
         _ => return None,

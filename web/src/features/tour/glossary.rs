@@ -29,13 +29,14 @@ pub fn glossary(selected: Option<&'static str>, onpress: &Callback<Press>, onclo
                 </button>
             }
         });
+        let details = word.details(language()).map(|details| format!("{details} "));
         let selected = selected == Some(word.name);
         // If the word has no link to focus, focus the word itself.
         let alone = selected && chapter_link.is_none();
         html! {
             <div data-word={word.name} aria-current={selected.then_some("true")} tabindex={alone.then_some("-1")} autofocus={alone}>
                 <dt>{ word.called(language()) }</dt>
-                <dd>{ word.means(language()) }{ " " }<span class="quiet">{ format!("({})", i18n::section(word.section)) }</span>{ for chapter_link }</dd>
+                <dd>{ word.means(language()) }{ " " }{ for details }<span class="quiet">{ format!("({})", i18n::section(word.section)) }</span>{ for chapter_link }</dd>
             </div>
         }
     };

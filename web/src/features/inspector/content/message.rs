@@ -229,7 +229,7 @@ fn raft_rows(message: &Message) -> Vec<Row> {
             Row::new(texts::WAIT_UNTIL_APPLIED, index.to_string()),
         ],
         Message::Heartbeat { commit, round } => vec![
-            Row::new(texts::LEADER_COMMIT, commit.to_string()).in_paper("leaderCommit"),
+            Row::new(texts::MAY_COMMIT, commit.to_string()),
             Row::new(texts::ROUND, round.0.to_string()),
         ],
         Message::HeartbeatReply { round } => vec![Row::new(texts::ROUND, round.0.to_string())],
@@ -382,6 +382,16 @@ mod tests {
         let card = message_card(&cluster, append);
         assert!(!card.travels && card.follows.is_empty());
         assert!(card.rows.iter().any(|row| row.name == texts::LOST_WHY.now()));
+    }
+
+    #[test]
+    fn heartbeat_card_names_the_papers_check_and_what_replaces_it() {
+        let mut cluster = cluster();
+        let heartbeat = first(&mut cluster, MessageKind::Heartbeat);
+        let card = message_card(&cluster, heartbeat);
+        let rpc = card.rpc.unwrap();
+        assert!(rpc.contains("prevLogIndex") && rpc.contains("matchIndex"));
+        assert_eq!(card.says[0].name, texts::MAY_COMMIT.now());
     }
 
     #[test]
