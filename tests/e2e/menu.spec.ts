@@ -93,3 +93,20 @@ test("palette finds commands and nodes by keyword", async ({ lab, page }) => {
   await page.keyboard.press("Escape");
   await expect(page.locator('[data-dialog="palette"]')).toHaveCount(0);
 });
+
+test("palette opens a chapter, a card and a challenge on a first visit, and Back returns", async ({ lab, page }) => {
+  await page.goto("./");
+  await expect(lab.nodes().first()).toBeVisible();
+  for (const [hit, section] of ["tour", "gallery", "challenge"].entries()) {
+    await page.keyboard.press("Control+k");
+    await page.locator('[data-field="palette"]').fill("figure 8");
+    await expect(page.locator(".palette-hit").first()).toContainText("Rule 2");
+    await page.locator(".palette-hit").nth(hit).click();
+    await expect(page).toHaveURL(new RegExp(`#${section}/figure-8`));
+    await expect(page.locator("[data-dialog]")).toHaveCount(0);
+    const lesson = page.locator('[data-tour="figure-8"], [data-challenge="figure-8"]');
+    await expect(lesson.first()).toBeVisible();
+    await page.goBack();
+    await expect(lesson).toHaveCount(0);
+  }
+});

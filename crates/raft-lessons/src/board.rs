@@ -11,7 +11,7 @@ pub struct Note {
     pub text: Caption,
     /// The index of the framed entry. `None` frames the whole log.
     pub index: Option<u64>,
-    /// The nodes in whose logs the frame is drawn. At least one.
+    /// The nodes in whose logs the frame is drawn. Only the loss of a card may have none.
     pub nodes: Vec<NodeRef>,
 }
 

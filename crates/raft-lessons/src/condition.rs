@@ -103,6 +103,16 @@ impl Condition {
                 .all(|cause| cause.is_met(cluster, since.0, names))
     }
 
+    /// The condition that the run has reached the event with this number.
+    pub(crate) fn event(number: u64) -> Self {
+        Self {
+            parts: vec![ConditionPart::Event(number)],
+            node_states: Vec::new(),
+            causes: Vec::new(),
+            written: format!("event {number}"),
+        }
+    }
+
     /// Returns the time that must pass at least.
     pub(crate) fn duration(&self) -> Option<Micros> {
         let spans = self.parts.iter().filter_map(|part| match part {

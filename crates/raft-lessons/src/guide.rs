@@ -7,6 +7,7 @@
 use crate::action::LessonAction;
 use crate::chapter::{Chapter, Stop};
 use crate::condition::Condition;
+use crate::event::LessonEvent;
 use crate::extras::{Claim, Preparation};
 use crate::node_ref::{NoSuchNode, NodeNames};
 use raft_sim::{
@@ -74,8 +75,9 @@ pub enum GuideError {
     },
     /// The condition of a tour stop does not become true within 30 seconds of simulated time.
     #[error(
-        "stop \"{stop}\" waits for \"{condition}\", but that does not happen within {}",
-        WAIT_TIME_MAX
+        "stop \"{stop}\" waits for \"{condition}\", but that does not happen within {}{}",
+        WAIT_TIME_MAX,
+        count_hint(.condition)
     )]
     Waits {
         /// The name of the tour stop.
@@ -496,6 +498,19 @@ impl Guide {
             why,
         }
     }
+}
+
+/// Explains a count without a node, as in `campaigns x3`, which is easily taken for a number of events.
+fn count_hint(condition: &str) -> String {
+    let hint = condition.split(" and ").find_map(|part| {
+        let (event, count) = part.trim().rsplit_once(" x")?;
+        let is_of_client = event.starts_with("client") || event.starts_with("writes");
+        LessonEvent::find(event).filter(|_| !is_of_client && count != "1")?;
+        Some(format!(
+            ". `{event} x{count}` needs {count} different nodes; to count at one node, name it: `A {event} x{count}`"
+        ))
+    });
+    hint.unwrap_or_default()
 }
 
 /// Returns the next event and the current time.

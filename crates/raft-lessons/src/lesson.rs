@@ -4,7 +4,7 @@ use crate::autoplay;
 use crate::challenge::{Challenge, Referee, Verdict};
 use crate::chapter::Chapter;
 use crate::faults::{Fault, Faults};
-use crate::parse::first_key;
+use crate::parse::file_kind;
 use raft_sim::story::Localized;
 use raft_sim::text_file;
 use raft_sim::{FileError, Recording, Saved};
@@ -19,10 +19,11 @@ pub enum Lesson {
 }
 
 impl Lesson {
-    /// Returns whether a text is a lesson: one of its lines starts with `chapter:` or `challenge:`.
+    /// Returns whether a text is a lesson: one of its lines starts with `chapter:` or `challenge:`. A lesson in
+    /// which that line is misspelt or missing counts too, so that [`Lesson::check`] can report it.
     #[must_use]
     pub fn is_one(text: &str) -> bool {
-        first_key(text).is_some()
+        file_kind(text).is_some()
     }
 
     /// Reads a lesson and plays it once, so that mistakes are found before it is shown.
@@ -31,7 +32,7 @@ impl Lesson {
     /// Returns all mistakes in the text. If the text is valid but the lesson cannot be played to its end, returns
     /// the reason.
     pub fn check(text: &str) -> Result<Self, Faults> {
-        if first_key(text) != Some("challenge") {
+        if file_kind(text) != Some("challenge") {
             return autoplay::check(text).map(|chapter| Self::Chapter(Box::new(chapter)));
         }
         let challenge = Challenge::parse(text)?;

@@ -7,6 +7,7 @@
 //! - [`Guide`] leads a person through a chapter on a [`Run`](raft_sim::Run). Each tour stop waits for an
 //!   event, and the person can go back at any time.
 //! - [`Referee`] decides whether a player has solved a [`Challenge`], either during play or from a recording.
+//! - [`Card`] is a chapter that plays twice: without one rule of Raft, and with it.
 //! - [`LessonLink`] encodes a lesson as a link.
 //! - [`autoplay`] plays a chapter automatically and finds tour stops that never end. The tests play every
 //!   chapter this way.
@@ -17,6 +18,7 @@
 mod action;
 pub mod autoplay;
 mod board;
+mod card;
 mod challenge;
 mod chapter;
 mod condition;
@@ -35,6 +37,7 @@ mod tour;
 
 pub use action::LessonAction;
 pub use board::{Detail, Note};
+pub use card::{Card, DisabledRule};
 pub use challenge::{Challenge, Foul, JudgeError, Kind, Referee, Verdict};
 pub use chapter::{Caption, Chapter, Exercise, Loop, Piece, Prediction, Stop};
 pub use condition::{Condition, ConditionPart};

@@ -4,6 +4,7 @@
 
 mod action;
 mod board;
+mod card;
 mod challenge;
 mod condition;
 mod extras;
@@ -15,8 +16,9 @@ mod node_state;
 mod suggest;
 mod words;
 
+pub(crate) use card::cards;
 pub(crate) use challenge::challenge;
-pub(crate) use lines::first_key;
+pub(crate) use lines::file_kind;
 
 use crate::chapter::{Caption, Chapter, Exercise, Prediction, Stop};
 use crate::condition::Condition;
@@ -55,36 +57,7 @@ impl Chapter {
         }
         let mut reader = Reader::default();
         let lines = lines(text, &mut reader.faults);
-        let head = lines
-            .iter()
-            .position(|line| line.key == "stop")
-            .unwrap_or(lines.len());
-        let mut chapter = header::read(&header::CHAPTER, &lines[..head], &mut reader.faults);
-        if let Some(recording) = &chapter.recording {
-            let is_add_node = |stamped: &&Stamped| matches!(stamped.action, Action::AddNode);
-            reader.added =
-                u32::try_from(recording.actions.iter().filter(is_add_node).count()).unwrap_or(u32::MAX);
-        }
-        let mut rest = &lines[head..];
-        while let Some((first, after)) = rest.split_first() {
-            let end = after
-                .iter()
-                .position(|line| line.key == "stop")
-                .unwrap_or(after.len());
-            let stop = reader.stop(first, &after[..end], chapter.settings.nodes);
-            if chapter.stops.iter().any(|other| other.name == stop.name) {
-                reader.fault(
-                    first.number,
-                    format!(
-                        "another stop is already named \"{}\": each stop needs its own name",
-                        stop.name
-                    ),
-                );
-            }
-            chapter.stops.push(stop);
-            rest = &after[end..];
-        }
-        reader.check_stop_count(&chapter, lines.last().map_or(1, |line| line.number));
+        let chapter = reader.chapter(&header::CHAPTER, &lines);
         if reader.faults.is_empty() {
             Ok(chapter)
         } else {
@@ -103,6 +76,10 @@ struct Reader {
     added: u32,
     /// The signs that `hide` lines have hidden, and no `reveal` line has shown again.
     hidden: Vec<Sign>,
+    /// A sign that each stop hides, unless that stop reveals it.
+    hidden_by_default: Option<Sign>,
+    /// True for a card, whose script decides where a stop ends.
+    has_script: bool,
 }
 
 impl Reader {
@@ -111,6 +88,42 @@ impl Reader {
             line,
             what: what.into(),
         });
+    }
+
+    fn chapter(&mut self, format: &header::Format, lines: &[Line<'_>]) -> Chapter {
+        let head = lines
+            .iter()
+            .position(|line| line.key == "stop")
+            .unwrap_or(lines.len());
+        let mut chapter = header::read(format, &lines[..head], &mut self.faults);
+        if let Some(recording) = &chapter.recording {
+            let is_add_node = |stamped: &&Stamped| matches!(stamped.action, Action::AddNode);
+            self.added =
+                u32::try_from(recording.actions.iter().filter(is_add_node).count()).unwrap_or(u32::MAX);
+        }
+        let mut rest = &lines[head..];
+        while let Some((first, after)) = rest.split_first() {
+            let end = after
+                .iter()
+                .position(|line| line.key == "stop")
+                .unwrap_or(after.len());
+            self.hidden
+                .extend(self.hidden_by_default.filter(|sign| !self.hidden.contains(sign)));
+            let stop = self.stop(first, &after[..end], chapter.settings.nodes);
+            if chapter.stops.iter().any(|other| other.name == stop.name) {
+                self.fault(
+                    first.number,
+                    format!(
+                        "another stop is already named \"{}\": each stop needs its own name",
+                        stop.name
+                    ),
+                );
+            }
+            chapter.stops.push(stop);
+            rest = &after[end..];
+        }
+        self.check_stop_count(&chapter, lines.last().map_or(1, |line| line.number));
+        chapter
     }
 
     fn stop(&mut self, first: &Line<'_>, lines: &[Line<'_>], nodes: u32) -> Stop {
@@ -252,7 +265,7 @@ impl Reader {
                 "`done` is shown when the `wait` is over: add a `wait`",
             );
         }
-        if stop.predict.is_some() && stop.wait.is_none() {
+        if stop.predict.is_some() && stop.wait.is_none() && !self.has_script {
             self.fault(
                 first.number,
                 "a stop with `ask` needs a `wait` that decides the answer",

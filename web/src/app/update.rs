@@ -143,6 +143,10 @@ impl App {
                 return Reply::from(Request::CloseOverlay).and(match choice {
                     Choice::Command(command) => Request::Command(command),
                     Choice::Select(selection) => Request::Select(Some(selection)),
+                    Choice::Lesson(address) => {
+                        browser::address::set_fragment(Some(&address));
+                        Request::FollowAddress
+                    }
                     Choice::Word(word) => {
                         layout.overlay = None;
                         return self.press(Press::Glossary(Some(word)));

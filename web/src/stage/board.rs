@@ -8,6 +8,7 @@ pub(crate) mod grid;
 mod lag;
 mod loss;
 mod motion;
+mod progress;
 mod remarks;
 mod row;
 pub(crate) mod signs;

@@ -67,6 +67,7 @@ impl IslandSvg {
                 set_number(&background, name, value);
             }
             let title = add(&self.titles, "text", "island-title");
+            set(&title, "data-hue", &mark.hue.to_string());
             set(&title, "text-anchor", "middle");
             set_number(
                 &title,

@@ -216,12 +216,13 @@ impl MessageSvg {
         // The ring that shows the focus.
         set(&add(&group, "circle", "message-hit"), "r", "14");
         let title = add(&group, "title", "");
+        // Below the envelope, because its outline, which hides the link, would hide the arrowhead too.
+        let after = add(&group, "text", "after");
         let arrow = add(&group, "path", "arrow");
         let path = add(&group, "path", "");
         let text = add(&group, "text", "");
         set_number(&text, "y", FONT_SIZE * 0.36);
         set_number(&text, "font-size", FONT_SIZE);
-        let after = add(&group, "text", "after");
         set_number(&after, "y", -HALF_HEIGHT - 6.0);
         set_number(&after, "font-size", FONT_SIZE);
         Self {

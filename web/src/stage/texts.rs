@@ -110,9 +110,8 @@ pub fn copies(leader: impl Display, stored: usize, needed: usize) -> String {
     }
 }
 
-pub fn progress(matched: Option<u64>, next: u64) -> String {
-    let matched = matched.map_or_else(String::new, |matched| format!("matchIndex {matched}, "));
-    format!("{matched}nextIndex {next}")
+pub fn progress(matched: u64, next: u64) -> [String; 2] {
+    [format!("matchIndex {matched}"), format!("nextIndex {next}")]
 }
 
 pub fn missing(node: impl Display, index: u64) -> String {

@@ -54,7 +54,7 @@ fn detail(word: &str) -> Result<Detail, String> {
     })
 }
 
-fn note(value: &str, node_names: &[String], nodes: u32) -> Result<Note, String> {
+pub(super) fn note(value: &str, node_names: &[String], nodes: u32) -> Result<Note, String> {
     let parts: Vec<&str> = value.split('|').map(str::trim).collect();
     let (text, index, members) = match parts[..] {
         [text, members] if !parts.contains(&"") => (text, None, members),

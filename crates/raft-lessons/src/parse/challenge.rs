@@ -9,6 +9,7 @@ use crate::chapter::Caption;
 use crate::condition::Condition;
 use crate::faults::{Fault, Faults};
 
+const HEADER_KEYS: [&str; 7] = ["challenge", "title", "task", "nodes", "seed", "speed", "cluster"];
 const CHALLENGE_KEYS: [&str; 11] = [
     "task", "learned", "after", "do", "allowed", "goal", "never", "par", "hint", "then", "solve",
 ];
@@ -16,9 +17,7 @@ const CHALLENGE_KEYS: [&str; 11] = [
 pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
     let mut faults = Vec::new();
     let lines = lines(text, &mut faults);
-    let is_head = |line: &Line<'_>| {
-        ["challenge", "title", "task", "nodes", "seed", "speed", "cluster"].contains(&line.key)
-    };
+    let is_head = |line: &Line<'_>| HEADER_KEYS.contains(&line.key);
     let (head, own): (Vec<_>, Vec<_>) = lines.into_iter().partition(is_head);
     let mut chapter = header::read(&header::CHALLENGE, &head, &mut faults);
     let mut draft = Draft::default();
@@ -137,7 +136,7 @@ impl Draft {
                     "a challenge has title, nodes, seed, speed, cluster, {}",
                     CHALLENGE_KEYS.join(", ")
                 );
-                let suggestion = suggest::closest(key, CHALLENGE_KEYS);
+                let suggestion = suggest::closest(key, CHALLENGE_KEYS.into_iter().chain(HEADER_KEYS));
                 return Err(format!(
                     "unknown line \"{key}\"{}",
                     suggest::did_you_mean(suggestion, &fallback_hint)

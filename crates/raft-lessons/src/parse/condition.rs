@@ -173,7 +173,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
 }
 
 /// Returns the error message for an unknown invariant.
-fn unknown_invariant(name: &str) -> String {
+pub(super) fn unknown_invariant(name: &str) -> String {
     let invariants = Invariant::ALL.map(|invariant| Goal::Law(invariant).to_string());
     let suggestion = suggest::closest(name, invariants.iter().map(String::as_str));
     let all = format!("the laws are {}", invariants.join(", "));

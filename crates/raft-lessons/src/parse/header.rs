@@ -39,7 +39,7 @@ const SETTING_KEYWORDS: [&str; 18] = [
 /// The default slowdown of a chapter: the run is 50 times slower than real time.
 const DEFAULT_SLOWNESS: u32 = 50;
 
-/// The keys that differ between the headers of a chapter and of a challenge.
+/// What differs between the headers of a chapter, a challenge and a card.
 pub(super) struct Format {
     /// The key of the line with the name: `chapter` or `challenge`. Error messages also use this word for the
     /// whole file.
@@ -48,17 +48,34 @@ pub(super) struct Format {
     about: &'static str,
     /// Examples of the `name` line and the `about` line, for error messages.
     examples: [&'static str; 2],
+    set_defaults: fn(&mut Chapter),
 }
 
 pub(super) const CHAPTER: Format = Format {
     name: "chapter",
     about: "summary",
     examples: ["chapter: my-chapter", "summary: What it shows."],
+    set_defaults: |_| {},
 };
 pub(super) const CHALLENGE: Format = Format {
     name: "challenge",
     about: "task",
     examples: ["challenge: my-challenge", "task: Make C the leader."],
+    set_defaults: |_| {},
+};
+pub(super) const CARD: Format = Format {
+    name: "card",
+    about: "summary",
+    examples: ["card: my-card", "summary: What happens?"],
+    set_defaults: |card| {
+        card.slowness = 30;
+        card.settings.nodes = 3;
+        card.settings.client.retry_after = None;
+        card.settings.link.jitter = Micros::ZERO;
+        // So long that only the script starts elections.
+        card.settings.election_timeout_min = Micros::from_millis(1_500);
+        card.settings.election_timeout_max = Micros::from_millis(2_000);
+    },
 };
 
 /// Parses the header. For a challenge, `summary` in the returned chapter contains the task.
@@ -77,6 +94,7 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
         slowness: DEFAULT_SLOWNESS,
         stops: Vec::new(),
     };
+    (format.set_defaults)(&mut chapter);
     for line in lines {
         if let Err(what) = take(format, line, &mut chapter) {
             faults.push(Fault {
@@ -107,7 +125,7 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
                 .any(|line| Some(line.key) == example.split(':').next())
         {
             faults.push(Fault {
-                line: 1,
+                line: lines.first().map_or(1, |line| line.number),
                 what: format!("a line is missing: `{example}`"),
             });
         }
@@ -252,7 +270,7 @@ fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
     words.end()
 }
 
-fn unknown_rule(name: &str) -> String {
+pub(super) fn unknown_rule(name: &str) -> String {
     let suggestion = suggest::closest(name, Mutant::ALL.iter().map(|rule| rule.name));
     let fallback_hint = "`raftarium mutants --list` lists the rules";
     format!(

@@ -1,9 +1,10 @@
 //! Splits a file into lines with a key, a language and a value.
 
+use super::suggest;
 use crate::faults::Fault;
 
 /// A line, joined with the indented lines below it.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Line<'a> {
     pub(super) number: usize,
     pub(super) key: &'a str,
@@ -103,13 +104,24 @@ const KEYWORDS: &[&str] = &[
     "de",
 ];
 
-/// Returns the first key that is `chapter` or `challenge`. It determines the type of the file.
-pub(crate) fn first_key(text: &str) -> Option<&'static str> {
-    text.lines().find_map(|line| {
-        let (key, _) = line.trim_start_matches('\u{feff}').split_once(':')?;
-        let mut kinds = KEYWORDS.iter().take(2);
-        kinds.find(|kind| kind.eq_ignore_ascii_case(key.trim())).copied()
-    })
+/// Returns the type of the file: the first key that is `chapter` or `challenge`. Without one, a misspelt first
+/// key or the other keys tell what the author meant.
+pub(crate) fn file_kind(text: &str) -> Option<&'static str> {
+    let keys = text
+        .trim_start_matches('\u{feff}')
+        .lines()
+        .filter_map(|line| Some(line.split_once(':')?.0.trim()));
+    let keys: Vec<&str> = keys
+        .filter(|key| key.starts_with(|first: char| first.is_ascii_alphabetic()))
+        .map(known)
+        .collect();
+    let kinds = || KEYWORDS.iter().take(2).copied();
+    let has = |pair: [&str; 2]| pair.iter().all(|key| keys.contains(key));
+    keys.iter()
+        .find_map(|key| kinds().find(|kind| kind == key))
+        .or_else(|| suggest::closest(keys.first()?, kinds()))
+        .or_else(|| has(["stop", "say"]).then_some("chapter"))
+        .or_else(|| has(["goal", "solve"]).then_some("challenge"))
 }
 
 /// Converts a known word to lower case, because some editors and phones capitalise the first word of a line.

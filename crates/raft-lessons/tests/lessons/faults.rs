@@ -1,6 +1,6 @@
 //! Tests that the parser reports all faults of a lesson at once, each with its line and a correction.
 
-use raft_lessons::{Challenge, Chapter, autoplay};
+use raft_lessons::{Challenge, Chapter, Lesson, Opened, autoplay};
 
 const INVALID_LESSON: &str = include_str!("../wrong.txt");
 
@@ -175,4 +175,48 @@ fn chapter_can_replay_a_recorded_run() {
     assert!(played.run.cluster().leader().is_some_and(|now| now != leader));
     let faults = autoplay::check(&text.replace("run=", "run=!")).unwrap_err();
     assert!(faults.to_string().contains("line 4"), "{faults}");
+}
+
+#[test]
+fn count_without_a_node_counts_nodes_and_its_error_says_so() {
+    let check = |wait: &str| {
+        let head =
+            "chapter: alone\ntitle: T\nsummary: S\nnodes: 3\nstop: one\nsay: One.\ndo: stop B\ndo: stop C";
+        autoplay::check(&format!("{head}\nwait: {wait}\n")).map_err(|faults| faults.to_string())
+    };
+    let report = check("no leader and campaigns x3").unwrap_err();
+    let hint = "`campaigns x3` needs 3 different nodes; to count at one node, name it: `A campaigns x3`";
+    assert!(report.ends_with(hint), "{report}");
+    check("A campaigns x3").unwrap();
+    for wait in ["B campaigns x3", "client is answered x2"] {
+        assert!(check(wait).unwrap_err().ends_with("30000 ms"), "{wait}");
+    }
+}
+
+#[test]
+fn mistake_in_the_first_key_is_reported_with_its_line() {
+    let chapter = "title: T\nsummary: S\nstop: one\nsay: One.";
+    let challenge = "title: T\ntask: T\nallowed: stop\ngoal: stops\npar: 1\nsolve: stop A";
+    for (first, rest, says) in [
+        (
+            "chaptr: a",
+            "",
+            "line 2: unknown line \"chaptr\". Did you mean `chapter`?",
+        ),
+        (
+            "chalenge: a",
+            challenge,
+            "line 2: unknown line \"chalenge\". Did you mean `challenge`?",
+        ),
+        ("lesson: a", chapter, "line 2: unknown line \"lesson\""),
+        ("challenge a", challenge, "line 2: \"challenge a\" has no colon"),
+    ] {
+        let text = format!("# Monday: Raft\n{first}\n{rest}\n");
+        assert_eq!(
+            Opened::read(text.as_bytes()).unwrap(),
+            Opened::Lesson(text.clone())
+        );
+        let report = Lesson::check(&text).unwrap_err().to_string();
+        assert!(report.starts_with(says), "{report}");
+    }
 }

@@ -37,7 +37,8 @@ impl Gallery {
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs, overlay: Option<&Overlay>) -> Reply {
         match msg {
             Msg::Fetched(text) => {
-                let cards = text.and_then(|text| Card::read_all(&text).ok());
+                let cards = text.and_then(|text| Card::parse_all(&text).ok());
+                let cards = cards.map(|cards| cards.into_iter().map(Rc::new).collect());
                 self.cache = cards.map_or(GalleryCache::Failed, GalleryCache::Loaded);
                 if let Some(Overlay::Gallery(Some(name))) = overlay {
                     return address::without_history_entry(|| self.open_at_address(name, lab, runs));

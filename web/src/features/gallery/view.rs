@@ -86,8 +86,8 @@ fn card_view(card: &Rc<Card>, onpress: &Callback<GalleryAction>) -> Html {
         <li key={card.name.clone()}>
             <button type="button" class="run-card" data-card={card.name.clone()} {onclick}>
                 { drawing(picture.as_deref()) }
-                <b>{ card.title() }</b>
-                <span class="run-says">{ card.summary() }</span>
+                <b>{ card.chapter.title.plain(i18n::language()) }</b>
+                <span class="run-says">{ card.chapter.summary.plain(i18n::language()) }</span>
                 <span class="run-foot">
                     <span class="run-source">{ i18n::section(card.off.section()) }</span>
                     <span class="run-go">{ words::WATCH }</span>
@@ -133,7 +133,7 @@ impl Component for CardDialog {
     fn create(ctx: &Context<Self>) -> Self {
         let rule = match ctx.props().card.off {
             DisabledRule::Rule(rule) => rule.name,
-            DisabledRule::PreVote | DisabledRule::KeepDisk => "",
+            _ => "",
         };
         Self {
             task: SearchTask::new(SearchRequest {
@@ -162,23 +162,23 @@ impl Component for CardDialog {
         let props = ctx.props();
         let (link, card) = (ctx.link(), &props.card);
         let (found, running) = (self.task.has_found(), self.task.running());
-        let is_searchable = card.no_search_reason().is_none();
+        let is_searchable = card.no_search_reason.is_none();
         let (shared, compared) = (Rc::clone(card), Rc::clone(card));
         let invariants = invariants(card);
         let button = |name: &'static str, label: Text, strong: bool, onclick: Callback<MouseEvent>| {
             html! { <button type="button" class={classes!("button", strong.then_some("strong"))} data-command={name} {onclick}>{ label }</button> }
         };
         html! {
-            <Dialog name="card" title={card.title()} onclose={props.onclose.clone()}>
+            <Dialog name="card" title={card.chapter.title.plain(i18n::language())} onclose={props.onclose.clone()}>
                 <dl class="gallery-says" data-shown-card={card.name.clone()}>
                     <dt>{ if card.off == DisabledRule::PreVote { words::THE_EXTENSION } else { words::THE_RULE } }</dt>
-                    <dd>{ with_capital(card.off.says()) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
+                    <dd>{ with_capital(card.off.says(i18n::language())) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
                     <dt>{ words::RULE_PURPOSE }</dt>
-                    <dd>{ card.why() }</dd>
+                    <dd>{ card.why.written(i18n::language()) }</dd>
                     <dt>{ words::INVARIANTS_AT_RISK }</dt>
                     <dd>{ invariants.join(", ") }{ "." }</dd>
                 </dl>
-                { for card.no_search_reason().map(|why| html! { <p class="quiet" data-no-search="">{ why }</p> }) }
+                { for card.no_search_reason.as_ref().map(|why| html! { <p class="quiet" data-no-search="">{ why.written(i18n::language()) }</p> }) }
                 if is_searchable { { self.task.view() } }
                 <div class="actions">
                     if found { { button("card-open", i18n::OPEN_FOUND_RUN, true, link.callback(|_| CardMsg::Open)) } }
@@ -203,8 +203,8 @@ impl Component for CardDialog {
 fn invariants(card: &Card) -> Vec<&'static str> {
     let possible: &[Invariant] = match card.off {
         DisabledRule::Rule(rule) => rule.laws,
-        DisabledRule::PreVote => return vec![words::NO_INVARIANT.now()],
         DisabledRule::KeepDisk => &[Invariant::LeaderCompleteness, Invariant::ElectionSafety],
+        _ => return vec![words::NO_INVARIANT.now()],
     };
     let others = possible
         .iter()

@@ -1,11 +1,15 @@
 //! The command palette: a search field and its results. The focus stays in the field; the arrow keys select a
 //! result and Enter runs it.
 
+use crate::browser::gallery;
 use crate::features::menu::texts;
 use crate::lab::command::search::{Choice, Hit, search};
+use crate::lab::command::topics::{Topic, topics};
 use crate::lab::command::{Command, Facts, key_name};
+use crate::lab::director::tour;
 use crate::ui::dialogs::Dialog;
 use crate::ui::widgets::input;
+use raft_lessons::Card;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -22,8 +26,19 @@ pub struct PaletteProps {
 /// Calls `onchoose` with a result, if the result is available.
 fn choose_if_available(hit: &Hit, onchoose: &Callback<Choice>) {
     if hit.available {
-        onchoose.emit(hit.choice);
+        onchoose.emit(hit.choice.clone());
     }
+}
+
+/// Leaves out the lessons whose file cannot be fetched. The palette tries again when it is next opened.
+async fn fetch_topics() -> Vec<Topic> {
+    if let Some(file) = gallery::chapters().await {
+        tour::keep(&file);
+    }
+    let cards = gallery::cards()
+        .await
+        .and_then(|file| Card::parse_all(&file).ok());
+    topics(&cards.unwrap_or_default())
 }
 
 #[component]
@@ -31,7 +46,14 @@ pub fn Palette(props: &PaletteProps) -> Html {
     let words = use_state(String::new);
     let at = use_state(|| 0_usize);
     let list = use_node_ref();
-    let hits = search(&words, &props.facts);
+    let topics = use_state(Vec::new);
+    {
+        let topics = topics.clone();
+        use_effect_with((), move |()| {
+            yew::platform::spawn_local(async move { topics.set(fetch_topics().await) })
+        });
+    }
+    let hits = search(&words, &props.facts, &topics);
     let count = hits.len();
     let here = (*at).min(count.saturating_sub(1));
     {
@@ -58,7 +80,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
                     // The list may not contain the results for the last typed letters yet, so search again.
                     let typed = input(&event).map(|field| field.value()).unwrap_or_default();
                     let first = if typed == *words { here } else { 0 };
-                    if let Some(hit) = search(&typed, &facts).get(first) {
+                    if let Some(hit) = search(&typed, &facts, &topics).get(first) {
                         choose_if_available(hit, &onchoose);
                     }
                     here
@@ -81,7 +103,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
         let (chosen, onchoose) = (hit.clone(), props.onchoose.clone());
         let command = match hit.choice {
             Choice::Command(command) => Some(command),
-            Choice::Select(_) | Choice::Word(_) => None,
+            Choice::Select(_) | Choice::Word(_) | Choice::Lesson(_) => None,
         };
         let name = command.map(Command::name);
         let disabled_reason = command.and_then(|command| command.disabled_reason(&props.facts));
@@ -92,7 +114,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
                 <b>{ &hit.label }</b>
                 if !hit.available { <i>{ disabled_reason.unwrap_or_else(|| texts::UNAVAILABLE.to_string()) }</i> }
                 { for hit.key.map(|key| html! { <kbd>{ key_name(key) }</kbd> }) }
-                <small>{ hit.help }</small>
+                <small>{ &hit.help }</small>
             </li>
         }
     };

@@ -10,8 +10,8 @@ pub const SEARCH: Text = Text::new("Search", "Suchen");
 pub const PAPER: Text = Text::new("The Raft paper (PDF)", "Das Raft-Paper (PDF)");
 pub const SOURCE: Text = Text::new("Source code", "Quellcode");
 pub const PALETTE_FIELD: Text = Text::new(
-    "Command, node, link or word",
-    "Befehl, Knoten, Verbindung oder Begriff",
+    "Command, node, lesson or word",
+    "Befehl, Knoten, Lektion oder Begriff",
 );
 pub const PALETTE_LIST: Text = Text::new("Commands", "Befehle");
 pub const PALETTE_NOTHING: Text = Text::new("No match.", "Kein Treffer.");

@@ -11,6 +11,7 @@ mod real;
 mod row;
 pub mod search;
 mod table;
+pub mod topics;
 
 use crate::i18n::{self, Text};
 use crate::lab::actions::control::Rule;

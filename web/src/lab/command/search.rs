@@ -1,7 +1,8 @@
-//! Search of the command palette: it finds commands, nodes, links and the words of the glossary.
+//! Search of the command palette: it finds commands, nodes, links, lessons and the words of the glossary.
 
 use crate::i18n::{Text, language};
 use crate::lab::Selection;
+use crate::lab::command::topics::Topic;
 use crate::lab::command::{Command, Facts, TABLE};
 use crate::lab::texts;
 use raft_lessons::GLOSSARY;
@@ -10,12 +11,12 @@ use raft_sim::{NodeId, node_name, sort_few};
 /// Maximum number of results.
 const RESULTS_MAX: usize = 40;
 
-/// A command, node, link or word that matches the search.
+/// A command, node, link, lesson or word that matches the search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hit {
     pub choice: Choice,
     pub label: String,
-    pub help: &'static str,
+    pub help: String,
     /// The first shortcut, using the browser's key name.
     pub key: Option<&'static str>,
     /// `true` if the result can currently be chosen.
@@ -23,12 +24,14 @@ pub struct Hit {
 }
 
 /// Action that a result triggers when the user chooses it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Choice {
     Command(Command),
     Select(Selection),
     /// Open the glossary at the word with this name.
     Word(&'static str),
+    /// Open the chapter, card or challenge with this address.
+    Lesson(String),
 }
 
 /// Synonyms that people use to search for a command.
@@ -55,8 +58,9 @@ const SYNONYMS: [(Command, Text); 17] = [
 
 /// Finds the commands, nodes and links that match all searched words. Matches at the start of words in the
 /// name or its synonyms come first, then other matches in the name, then matches in the description. Within
-/// each of these three groups, available results come first. Words of the glossary follow the second group.
-pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
+/// each of these three groups, available results come first. Words of the glossary and then lessons follow the
+/// second group, or the third if only their description matches.
+pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
     let wanted = folded(words);
     let words: Vec<&str> = wanted.split_whitespace().collect();
     let mut found: Vec<((u8, bool, u8), Hit)> = Vec::new();
@@ -65,7 +69,7 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
             .iter()
             .find(|(command, _)| hit.choice == Choice::Command(*command));
         let synonyms = synonyms.map_or("", |(_, synonyms)| synonyms.now());
-        if let Some(rank) = rank(&words, &folded(&hit.label), synonyms, hit.help) {
+        if let Some(rank) = rank(&words, &folded(&hit.label), synonyms, &hit.help) {
             found.push((
                 (rank.saturating_sub(RANK_STRONG_MATCH), !hit.available, rank),
                 hit,
@@ -80,7 +84,7 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
         offer(Hit {
             choice: Choice::Command(entry.command),
             label: entry.label().into(),
-            help: entry.help().now(),
+            help: entry.help().now().to_owned(),
             key: entry.keys.first().copied(),
             available: entry.command.available(facts),
         });
@@ -89,7 +93,7 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
         offer(Hit {
             choice: Choice::Select(selection),
             label,
-            help: "",
+            help: String::new(),
             key: None,
             available: true,
         });
@@ -106,22 +110,46 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
             );
         }
     }
-    // An empty search lists what can be done, without the glossary.
-    for word in GLOSSARY.iter().filter(|_| !words.is_empty()) {
-        let called = word.called(language());
-        if let Some(rank) = rank(&words, &folded(called), &folded(word.name), "") {
-            let hit = Hit {
-                choice: Choice::Word(word.name),
-                label: format!("{}: {called}", Command::Glossary.label()),
-                help: word.means(language()),
-                key: None,
-                available: Command::Glossary.available(facts),
-            };
-            found.push((
-                (RANK_IN_NAME - RANK_STRONG_MATCH, true, RANK_IN_NAME + 1 + rank),
-                hit,
-            ));
-        }
+    let mut offer_reading = |section: Command, choice, name: &str, keywords: &str, help: &str| {
+        // An empty search lists only what can be done.
+        let Some(rank) = rank(&words, &folded(name), &folded(keywords), help).filter(|_| !words.is_empty())
+        else {
+            return;
+        };
+        let hit = Hit {
+            choice,
+            label: format!("{}: {name}", section.label()),
+            help: help.to_owned(),
+            key: None,
+            available: section.available(facts),
+        };
+        // Lessons keep their order, so the chapter about a subject comes before its card and its challenge.
+        let order = if section == Command::Glossary {
+            RANK_IN_NAME + 1 + rank
+        } else {
+            u8::MAX
+        };
+        found.push(((rank.max(RANK_IN_NAME) - RANK_STRONG_MATCH, true, order), hit));
+    };
+    for word in GLOSSARY {
+        let (called, means) = (word.called(language()), word.means(language()));
+        offer_reading(
+            Command::Glossary,
+            Choice::Word(word.name),
+            called,
+            word.name,
+            means,
+        );
+    }
+    for topic in topics {
+        let choice = Choice::Lesson(topic.address.clone());
+        offer_reading(
+            topic.section,
+            choice,
+            &topic.title,
+            &topic.keywords,
+            &topic.summary,
+        );
     }
     sort_few(&mut found, |(rank, _)| *rank);
     found.into_iter().map(|(_, hit)| hit).take(RESULTS_MAX).collect()
@@ -174,6 +202,17 @@ fn folded(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lab::command::topics::topics;
+    use crate::lab::director::gallery::tests::cards;
+    use std::rc::Rc;
+
+    thread_local! {
+        static TOPICS: Vec<Topic> = topics(&cards().into_iter().map(Rc::unwrap_or_clone).collect::<Vec<_>>());
+    }
+
+    fn search(words: &str, facts: &Facts) -> Vec<Hit> {
+        TOPICS.with(|topics| super::search(words, facts, topics))
+    }
 
     fn facts() -> Facts {
         Facts {
@@ -192,7 +231,7 @@ mod tests {
 
     #[test]
     fn command_search_can_select_nodes_and_links() {
-        let choice = |words| search(words, &facts()).first().map(|hit| hit.choice);
+        let choice = |words| search(words, &facts()).first().map(|hit| hit.choice.clone());
         assert_eq!(choice("node b"), Some(Choice::Select(Selection::Node(NodeId(2)))));
         assert_eq!(
             choice("Link a-c"),
@@ -206,7 +245,8 @@ mod tests {
     fn available_commands_come_first_among_equal_matches() {
         let hits = search("", &facts());
         assert!(hits.iter().map(|hit| !hit.available).is_sorted());
-        let hits = search("re", &facts());
+        let mut hits = search("re", &facts());
+        hits.retain(|hit| matches!(hit.choice, Choice::Command(_)));
         let has_name_match = |hit: &&Hit| folded(&hit.label).split(' ').any(|part| part.starts_with("re"));
         let count = hits.iter().filter(has_name_match).count();
         assert!(hits[..count].iter().map(|hit| !hit.available).is_sorted());
@@ -256,7 +296,7 @@ mod tests {
             let first = search(words, &facts).into_iter().next().unwrap();
             let found = match first.choice {
                 Choice::Command(command) => command.name(),
-                Choice::Select(_) | Choice::Word(_) => "",
+                Choice::Select(_) | Choice::Word(_) | Choice::Lesson(_) => "",
             };
             assert_eq!(found, name, "{words}: {}", first.label);
         }
@@ -270,6 +310,43 @@ mod tests {
             assert!(found.iter().any(|hit| hit.help == means), "{}", word.name);
         }
         assert_eq!(search("nextIndex", &facts())[0].label, "Glossary: nextIndex");
+    }
+
+    fn choices(words: &str) -> Vec<Choice> {
+        search(words, &facts())
+            .into_iter()
+            .map(|hit| hit.choice)
+            .collect()
+    }
+
+    #[test]
+    fn search_finds_every_lesson_by_its_title() {
+        TOPICS.with(|topics| {
+            for Topic { title, address, .. } in topics {
+                assert!(
+                    choices(title).contains(&Choice::Lesson(address.clone())),
+                    "{title}"
+                );
+            }
+        });
+    }
+
+    #[test]
+    fn terms_of_the_paper_find_their_definitions_and_lessons() {
+        let lesson = |address: &str| Choice::Lesson(address.to_owned());
+        let figure = ["tour/figure-8", "gallery/figure-8", "challenge/figure-8"];
+        assert_eq!(choices("figure 8")[..3], figure.map(lesson));
+        for (typed, word) in [
+            ("Log Matching", "log matching"),
+            ("Leader Completeness", "leader completeness"),
+            ("lastLogIndex", "lastlogindex"),
+            ("split brain", "split brain"),
+        ] {
+            assert_eq!(choices(typed)[0], Choice::Word(word));
+        }
+        assert!(choices("Log Matching").contains(&lesson("gallery/no-previous")));
+        assert!(choices("matchIndex").contains(&lesson("tour/repair")));
+        assert!(choices("server").contains(&Choice::Word("node")));
     }
 
     /// The Share dialog promises this.

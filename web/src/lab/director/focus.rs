@@ -180,7 +180,11 @@ impl Lab {
                 .filter_map(|note| Note::of(note, find))
                 .collect();
         }
-        focus.notes.extend(self.director.card_loss());
+        let loss = self.director.card_loss().and_then(|loss| Note::of(loss, find));
+        focus.notes.extend(loss.map(|loss| Note {
+            is_loss: true,
+            ..loss
+        }));
         let draws = |detail| stop.details().contains(&detail);
         focus.disks = draws(Detail::Disks);
         focus.votes = draws(Detail::Votes);
@@ -195,7 +199,7 @@ impl Lab {
             .stops
             .iter()
             .flat_map(|stop| [stop.says(false), stop.says(true)]);
-        focus.names_bookkeeping = !focus.hidden.is_empty()
+        focus.names_bookkeeping = !focus.hidden.is_empty() && self.director.card().is_none()
             || caption_text.any(|caption| {
                 let text = caption.written(Language::English);
                 BOOKKEEPING_NAMES.iter().any(|name| text.contains(name))

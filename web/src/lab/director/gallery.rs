@@ -3,17 +3,13 @@
 //! A card plays as two chapters with the same steps. The last step belongs to the run with the rule on, all
 //! others to the run without it.
 
-mod card;
-mod script;
-
-pub use card::{Card, DisabledRule};
+pub use raft_lessons::{Card, DisabledRule};
 
 use crate::lab::Lab;
 use crate::lab::director::Director;
-use crate::lab::director::focus::Note;
 use crate::lab::director::lesson::OpenLesson;
 use crate::lab::texts;
-use raft_lessons::Progress;
+use raft_lessons::{Note, Progress};
 use raft_sim::Run;
 use std::rc::Rc;
 
@@ -34,7 +30,7 @@ impl Director {
         })
     }
 
-    /// Returns `true` if a card is open and its bet is not decided. A marked violation would give the answer away.
+    /// Returns `true` if a card is open and its last bet is not decided. A marked violation would give it away.
     pub fn has_open_bet(&self) -> bool {
         let (Some(card), Some(OpenLesson::Tour { guide, .. })) = (&self.card, &self.lesson) else {
             return false;
@@ -42,12 +38,12 @@ impl Director {
         guide.current() < card.bet || guide.current() == card.bet && guide.progress() != Progress::Done
     }
 
-    /// Returns the damage of the open card, from the end of its bet to the end of the step that explains it.
-    pub fn card_loss(&self) -> Option<Note> {
+    /// Returns the damage of the open card, from the end of its last bet to the end of the step that explains it.
+    pub fn card_loss(&self) -> Option<&Note> {
         let (Some(card), Some(OpenLesson::Tour { guide, .. })) = (&self.card, &self.lesson) else {
             return None;
         };
-        (!self.has_open_bet() && guide.current() <= card.bet + 1).then(|| card.loss())
+        (!self.has_open_bet() && guide.current() <= card.bet + 1).then_some(&card.loss)
     }
 }
 
@@ -64,7 +60,7 @@ impl Lab {
                 self.history.run.advance_to(self.history.run.end());
                 self.history.run.go_to(position);
             }
-            Err(error) => self.show_error(error),
+            Err(error) => self.show_error(error.to_string()),
         }
     }
 

@@ -5,9 +5,9 @@ use crate::lab::director::focus::Note;
 use crate::stage::board::Geometry;
 use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::events::KnownCopies;
-use crate::stage::board::loss;
 use crate::stage::board::signs::{self, DOT_SPACING};
 use crate::stage::board::table::RowHeader;
+use crate::stage::board::{loss, progress};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_text, push_number, set, set_flag, set_line};
@@ -150,7 +150,7 @@ fn key(geometry: &Geometry) -> Option<String> {
     if heads().any(|head| head.confirmed > head.durable) {
         return Some(texts::LYING_DISK.into());
     }
-    if geometry.table.shows_progress() && !geometry.grid.has_room_below_cells() {
+    if progress::needs_key(geometry) {
         let is_short = geometry.table.hides_match_index;
         return Some(
             if is_short {

@@ -4,13 +4,14 @@ use crate::stage::board::Geometry;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::grid::Grid;
 use crate::stage::board::motion::{self, Slide};
+use crate::stage::board::progress;
 use crate::stage::board::signs::{self, CellSvg};
 use crate::stage::board::table::{Cell, Row, RowHeader, Status};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
 use crate::stage::svg::{LastDrawn, add, add_rect, add_text, clear, set, set_flag, set_line, set_number};
 use crate::stage::texts;
-use crate::ui::geometry::{Point, Rect, decimal};
+use crate::ui::geometry::{Point, Rect};
 use raft_sim::{NodeId, letter};
 use std::collections::BTreeMap;
 use web_sys::Element;
@@ -179,9 +180,7 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     if grid.state < grid.area.right {
         draw_state(backdrop, head, grid, band);
     }
-    if let Some(progress) = head.progress {
-        draw_progress(backdrop, progress, geometry, band);
-    }
+    progress::draw(backdrop, head, geometry);
     for cell in &head.replaced {
         if let Some(rect) = geometry.area(head.node, cell) {
             CellSvg::new(backdrop).draw(cell, rect);
@@ -247,37 +246,5 @@ fn draw_storage(backdrop: &Element, head: &RowHeader, geometry: &Geometry, band:
                 claimed,
             );
         }
-    }
-}
-
-/// Draws `matchIndex` and `nextIndex` under the row, with their names if there is room.
-fn draw_progress(backdrop: &Element, (matched, next): (u64, u64), geometry: &Geometry, band: Rect) {
-    let grid = &geometry.grid;
-    let group = add(backdrop, "g", "progress");
-    let under = |index: u64| {
-        let beyond = if index == 0 { band.left } else { band.right };
-        let span = geometry.column(index).map(|column| geometry.span(column));
-        span.map_or(beyond, |(left, right)| f64::midpoint(left, right))
-    };
-    let has_match = !geometry.table.hides_match_index;
-    let at_next = under(next).max(under(matched) + 11.0);
-    let at_match = if has_match { under(matched) } else { at_next };
-    let y = band.bottom + if grid.has_room_below_cells() { 7.0 } else { 1.0 };
-    let signs = [(at_match, "m-4 -3.5h8v7h-8z"), (at_next, "m0 -4.5l5 8h-10z")];
-    for (x, sign) in signs.into_iter().skip(usize::from(!has_match)) {
-        let path = format!("M{} {}{sign}", decimal(x, 1), decimal(y, 1));
-        set(&add(&group, "path", ""), "d", &path);
-    }
-    if grid.has_room_below_cells() {
-        let text = texts::progress(has_match.then_some(matched), next);
-        let font = (grid.font - 4.0).max(10.5);
-        let width = count_as_f64(text.len()) * font * 0.6 + 10.0;
-        let fits_after = at_next + width < grid.area.right;
-        let x = if fits_after {
-            at_next + 10.0
-        } else {
-            (at_match - width).max(grid.area.left)
-        };
-        add_text(&group, "", Point::new(x, y + font / 3.0), font, &text);
     }
 }

@@ -4,12 +4,16 @@ use super::*;
 use crate::i18n::Language;
 use crate::lab::playback::clock::Speed;
 use crate::stage::scene::{Membership, Motion, Scene};
-use raft_lessons::{Guide, NodeNames, Progress};
+use raft_lessons::{Guide, NodeNames, Progress, Sign};
 use raft_sim::{Invariant, Observed, Role, Settings, letter};
 
+fn file() -> String {
+    std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/cards.txt")).unwrap()
+}
+
 pub(crate) fn cards() -> Vec<Rc<Card>> {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/cards.txt");
-    Card::read_all(&std::fs::read_to_string(file).unwrap()).unwrap_or_else(|error| panic!("{error}"))
+    let cards = Card::parse_all(&file()).unwrap_or_else(|error| panic!("{error}"));
+    cards.into_iter().map(Rc::new).collect()
 }
 
 fn opened(card: &Rc<Card>, step: usize) -> Lab {
@@ -87,7 +91,7 @@ fn every_sentence_is_true_for_as_long_as_it_is_shown() {
     let mut wrong = Vec::new();
     for card in cards() {
         if let Err(error) = card.chapters() {
-            wrong.push(error);
+            wrong.push(error.to_string());
             continue;
         }
         let mut lab = opened(&card, 0);
@@ -108,33 +112,75 @@ fn every_sentence_is_true_for_as_long_as_it_is_shown() {
             if guide(&lab).is_last() && lab.cluster().violations().next().is_some() {
                 wrong.push(format!("{case}: the rule is on"));
             }
-            assert_eq!(lab.go_on(), number + 1 == card.steps.len(), "{case}");
+            assert_eq!(lab.go_on(), number + 1 == card.chapter.stops.len(), "{case}");
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The indices of the steps that ask.
+fn bets(card: &Card) -> Vec<usize> {
+    let stops = &card.chapter.stops;
+    (0..stops.len())
+        .filter(|step| stops[*step].predict.is_some())
+        .collect()
 }
 
 #[test]
 fn every_bet_has_one_right_answer_and_no_button_is_right_in_half_of_them() {
     let mut right = [0; 3];
     for card in cards() {
-        let mut lab = opened(&card, card.bet);
-        let since = (lab.cluster().journal().end(), lab.now());
-        lab.go_on();
-        let answers = guide(&lab).stop().predict.iter().flat_map(|bet| &bet.answers);
-        let true_answers =
-            answers.filter(|(_, answer)| answer.is_met(lab.cluster(), since, &NodeNames::default()));
-        assert_eq!(true_answers.count(), 1, "{} at {}", card.name, state(&lab));
-        right[guide(&lab).answer(&lab.history.run).unwrap()] += 1;
+        for bet in bets(&card) {
+            let mut lab = opened(&card, bet);
+            let since = (lab.cluster().journal().end(), lab.now());
+            lab.go_on();
+            let answers = guide(&lab).stop().predict.iter().flat_map(|bet| &bet.answers);
+            let true_answers =
+                answers.filter(|(_, answer)| answer.is_met(lab.cluster(), since, &NodeNames::default()));
+            assert_eq!(true_answers.count(), 1, "{} at {}", card.name, state(&lab));
+            right[guide(&lab).answer(&lab.history.run).unwrap()] += 1;
+        }
     }
-    assert!(right.iter().all(|count| 2 * count < cards().len()), "{right:?}");
+    let all: usize = right.iter().sum();
+    assert!(right.iter().all(|count| 2 * count < all), "{right:?}");
+}
+
+#[test]
+fn a_third_of_the_cards_have_a_bet_that_ends_without_damage() {
+    let ends_well = |card: &&Rc<Card>| {
+        let mut lab = opened(card, bets(card)[0]);
+        lab.go_on();
+        lab.director.card_loss().is_none() && lab.cluster().violations().next().is_none()
+    };
+    let cards = cards();
+    let names: Vec<_> = cards.iter().filter(ends_well).map(|card| &card.name).collect();
+    assert!(3 * names.len() >= cards.len(), "{names:?}");
+}
+
+#[test]
+fn copies_are_counted_only_in_steps_about_a_write_or_a_commit() {
+    let counts = |card: &Rc<Card>, step| !opened(card, step).focus().hides(Sign::Counts);
+    for card in cards() {
+        for (step, stop) in card.chapter.stops.iter().enumerate() {
+            let notes = stop.notes().iter().map(|note| &note.text);
+            let texts: String = notes
+                .chain([&stop.caption])
+                .map(|text| text.plain(Language::English))
+                .collect();
+            let is_about = ["commit", "writes", "sends"]
+                .iter()
+                .any(|word| texts.contains(word));
+            assert!(is_about || !counts(&card, step), "{}/{}", card.name, stop.name);
+        }
+    }
+    assert!(counts(&named("stale-candidate"), 1));
 }
 
 #[test]
 fn stage_shows_no_damage_until_the_bet_is_decided_and_then_for_one_more_step() {
     for card in cards() {
         let mut lab = opened(&card, 0);
-        for step in 0..card.steps.len() {
+        for step in 0..card.chapter.stops.len() {
             watch(&mut lab, |lab| {
                 let is_over = guide(lab).progress() == Progress::Done;
                 let is_climax = step == card.bet && is_over || step == card.bet + 1;
@@ -202,22 +248,25 @@ fn stage_marks_no_violation_before_the_second_vote() {
 }
 
 #[test]
-fn every_card_has_five_to_eight_steps_one_bet_and_short_texts_in_both_languages() {
+fn every_card_has_five_to_eight_steps_one_or_two_bets_and_short_texts_in_both_languages() {
     for card in cards() {
         let stops = &card.chapter.stops;
         assert!((5..=8).contains(&stops.len()), "{}", card.name);
-        assert!(card.summary().ends_with('?'), "{} asks nothing", card.name);
         assert!(
-            card.loss
-                .text
-                .0
-                .iter()
-                .all(|text| (1..=24).contains(&text.chars().count())),
+            card.chapter.summary.plain(Language::English).ends_with('?'),
+            "{} asks nothing",
+            card.name
+        );
+        assert!(
+            [Language::English, Language::German]
+                .into_iter()
+                .all(|language| card.loss.text.has(language)
+                    && card.loss.text.written(language).chars().count() <= 24),
             "{}",
             card.name
         );
         let bets = stops.iter().filter_map(|stop| stop.predict.as_ref());
-        assert_eq!(bets.clone().count(), 1, "{}", card.name);
+        assert!((1..=2).contains(&bets.clone().count()), "{}", card.name);
         let says = stops.iter().map(|stop| &stop.caption);
         let asks = bets.flat_map(|bet| bet.answers.iter().map(|(text, _)| text).chain([&bet.question]));
         let notes = stops
@@ -241,10 +290,10 @@ fn every_card_has_five_to_eight_steps_one_bet_and_short_texts_in_both_languages(
 fn back_from_the_last_step_returns_to_the_run_without_the_rule() {
     let card = &cards()[0];
     let broken = card.recording().unwrap();
-    let mut lab = opened(card, card.steps.len() - 1);
+    let mut lab = opened(card, card.chapter.stops.len() - 1);
     assert_ne!(lab.cluster().settings(), &broken.settings);
     lab.go_back();
-    assert_eq!(guide(&lab).current(), card.steps.len() - 2);
+    assert_eq!(guide(&lab).current(), card.chapter.stops.len() - 2);
     assert_eq!(lab.cluster().settings(), &broken.settings);
     assert_eq!(lab.director.card(), Some(card));
 }
@@ -271,6 +320,42 @@ fn comparing_closes_the_card_and_shows_both_runs() {
 #[test]
 fn file_that_is_not_a_list_of_cards_is_rejected() {
     for text in ["", "<html>", "\ncard: a\n", "\ncard: a\ndo: stop A\n"] {
-        assert!(Card::read_all(text).is_err(), "{text}");
+        assert!(Card::parse_all(text).is_err(), "{text}");
+    }
+}
+
+#[test]
+fn mistake_in_a_card_is_reported_with_its_line_in_the_file() {
+    let file = file();
+    for (right, wrong, says) in [
+        (
+            "off: vote_checks_log",
+            "off: vote_check_log",
+            "Did you mean `vote_checks_log`?",
+        ),
+        (
+            "breaks: log-matching",
+            "breaks: log-maching",
+            "Did you mean `log-matching`?",
+        ),
+        (
+            "loss: x=5 is lost | 2 | A",
+            "loss: lost | 2 | E",
+            "there is no node E",
+        ),
+        ("do: stop B", "do: stpo B", "Did you mean `stop B`?"),
+        ("draw: sessions", "darw: sessions", "Did you mean `draw`?"),
+        ("from: count", "from: rule-on", "must name an earlier stop"),
+        ("wait: C votes", "wait: C halts", "does not happen"),
+    ] {
+        let line = file.lines().position(|line| line == right).unwrap() + 1;
+        let report = match Card::parse_all(&file.replacen(right, wrong, 1)) {
+            Ok(cards) => cards[0].chapters().unwrap_err().to_string(),
+            Err(faults) => faults.to_string(),
+        };
+        assert!(
+            report.starts_with(&format!("line {line}: ")) && report.contains(says),
+            "{report}"
+        );
     }
 }

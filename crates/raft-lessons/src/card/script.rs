@@ -1,7 +1,7 @@
 //! Plays the script of a card, which gives the card's two recordings.
 
 use super::Card;
-use raft_lessons::{Chapter, Condition, LessonAction, NodeNames};
+use crate::{Chapter, Condition, Fault, LessonAction, NodeNames};
 use raft_sim::{Action, EventId, Instant, Micros, Observed, Run};
 
 /// Minimum simulated time between two actions, so that they are seen one after the other.
@@ -9,9 +9,16 @@ const ACTION_INTERVAL_MIN: Micros = Micros::from_millis(25);
 /// Simulated time after which a `wait` fails.
 const WAIT_MAX: Micros = Micros::from_millis(3_000);
 
-/// A line of a script.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum ScriptLine {
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Script {
+    /// The lines of each stop, with their numbers in the file.
+    pub(crate) steps: Vec<Vec<(usize, ScriptLine)>>,
+    /// The index of the stop from whose beginning the last one shows the run with the rule on.
+    pub(crate) replay_from: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ScriptLine {
     Act {
         action: LessonAction,
         /// `true` if the action happens without the gap after the previous one.
@@ -22,20 +29,6 @@ pub(super) enum ScriptLine {
     Wait(Condition),
 }
 
-impl ScriptLine {
-    pub(super) fn read(key: &str, value: &str) -> Result<Self, String> {
-        let wiped = value.strip_suffix(" with an empty disk");
-        Ok(match key {
-            "wait" => Self::Wait(value.parse()?),
-            _ => Self::Act {
-                action: wiped.unwrap_or(value).parse()?,
-                at_once: key == "and",
-                wipes: wiped.is_some(),
-            },
-        })
-    }
-}
-
 /// The next event and the current time of a run.
 type Mark = (EventId, Instant);
 
@@ -44,12 +37,19 @@ fn mark(run: &Run) -> Mark {
 }
 
 /// Returns the card as two chapters: without the rule, and with it.
-pub(super) fn chapters(card: &Card) -> Result<[Chapter; 2], String> {
+pub(super) fn chapters(card: &Card) -> Result<[Chapter; 2], Fault> {
     let new_run = |on| {
         let settings = card.off.switched(card.chapter.settings.clone(), on);
-        Run::new(settings, card.chapter.seed).map_err(|error| error.to_string())
+        Run::new(settings, card.chapter.seed).map_err(|error| Fault {
+            line: 1,
+            what: error.to_string(),
+        })
     };
-    let (last, steps) = card.steps.split_last().ok_or("the card has no step")?;
+    let (last, steps) = card
+        .script
+        .steps
+        .split_last()
+        .expect("the parser requires a stop");
     let mut broken = new_run(false)?;
     let mut marks = vec![mark(&broken)];
     for step in steps {
@@ -57,36 +57,36 @@ pub(super) fn chapters(card: &Card) -> Result<[Chapter; 2], String> {
         marks.push(mark(&broken));
     }
     let mut correct = new_run(true)?;
-    repeat(&mut correct, &broken, marks[card.replay_from].1);
+    repeat(&mut correct, &broken, marks[card.script.replay_from].1);
     let mut correct_marks = vec![mark(&correct); steps.len()];
     repeat(&mut correct, &broken, broken.cluster().now());
     play(&mut correct, last)?;
     correct_marks.push(mark(&correct));
     Ok([
-        chapter(card, &broken, &marks[1..])?,
-        chapter(card, &correct, &correct_marks)?,
+        chapter(card, &broken, &marks[1..]),
+        chapter(card, &correct, &correct_marks),
     ])
 }
 
 /// Returns the card's chapter with this run, whose steps end at these marks.
-fn chapter(card: &Card, run: &Run, ends: &[Mark]) -> Result<Chapter, String> {
+fn chapter(card: &Card, run: &Run, ends: &[Mark]) -> Chapter {
     let mut chapter = card.chapter.clone();
     for (step, (stop, (next, _))) in chapter.stops.iter_mut().zip(ends).enumerate() {
-        let is_static = card.steps[step].is_empty() && step + 1 < card.steps.len();
-        let end = format!("event {}", next.0.saturating_sub(1)).parse()?;
-        stop.wait = (!is_static).then_some(end);
+        let is_static = card.script.steps[step].is_empty() && step + 1 < card.script.steps.len();
+        stop.wait = (!is_static).then(|| Condition::event(next.0.saturating_sub(1)));
     }
     let recording = run.recording();
     chapter.settings = recording.settings.clone();
     chapter.recording = Some(recording);
-    Ok(chapter)
+    chapter
 }
 
 /// Plays one step. A `wait` counts the events since the line before it.
-fn play(run: &mut Run, lines: &[ScriptLine]) -> Result<(), String> {
+fn play(run: &mut Run, lines: &[(usize, ScriptLine)]) -> Result<(), Fault> {
     let names = NodeNames::default();
     let mut since = mark(run);
-    for line in lines {
+    for (number, line) in lines {
+        let fault = |what| Fault { line: *number, what };
         match line {
             ScriptLine::Act {
                 action,
@@ -98,18 +98,18 @@ fn play(run: &mut Run, lines: &[ScriptLine]) -> Result<(), String> {
                 }
                 since = mark(run);
                 let actions = action.actions(run.cluster(), &names);
-                for action in actions.map_err(|error| error.to_string())? {
+                for action in actions.map_err(|error| fault(error.to_string()))? {
                     let action = match action {
                         Action::Restart { node } if *wipes => Action::WipeDisk { node },
                         other => other,
                     };
-                    run.act(action).map_err(|error| error.to_string())?;
+                    run.act(action).map_err(|error| fault(error.to_string()))?;
                 }
             }
             ScriptLine::Wait(condition) => {
                 while !condition.is_met(run.cluster(), since, &names) {
                     if run.cluster().now() > since.1.plus(WAIT_MAX) || !run.step_event() {
-                        return Err(format!("\"{condition}\" does not happen"));
+                        return Err(fault(format!("\"{condition}\" does not happen")));
                     }
                 }
                 since = mark(run);
