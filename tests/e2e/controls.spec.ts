@@ -924,12 +924,15 @@ const AREAS: Record<string, Checks> = {
       await user.press("answer");
       await shows(page, '[data-answer][aria-pressed="true"]');
     },
-    "course-hint course-show course-take-over": async ({ user, page }) => {
+    "course-hint course-show course-replay course-take-over": async ({ user, page }) => {
       await visit(page, "tour/elections/stop-leader");
       await user.press("course-hint");
       await says(page, ".course-task", "crown");
       await user.press("course-show");
       await shows(page, `[data-node]${STOPPED}`);
+      await user.press("course-replay");
+      await shows(page, `[data-node]${STOPPED}`, 0);
+      await user.press("course-show");
       await user.press("course-take-over");
       await shows(page, ".course", 0);
       await shows(page, `[data-node]${STOPPED}`);

@@ -333,6 +333,11 @@ impl Guide {
     /// Plays the previous tour stop again from its start, or this one if it is the first.
     pub fn previous(&mut self, run: &mut Run) {
         self.current = self.current.saturating_sub(1);
+        self.replay(run);
+    }
+
+    /// Plays this tour stop again from the instant at which it started.
+    pub fn replay(&mut self, run: &mut Run) {
         let Some(began) = self.current_stop().map(|current_stop| current_stop.since.1) else {
             return;
         };

@@ -14,6 +14,7 @@ use crate::features::opening::view::Invitations;
 use crate::features::spacetime::view::PickedView;
 use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
+use crate::features::tour::announcement::announcement;
 use crate::lab::Notice;
 use crate::lab::command::Facts;
 use crate::lab::director::lesson::{LessonPosition, OpenLesson};
@@ -181,6 +182,9 @@ impl App {
             shown.table = reuse(&old.table, table(self.lab.cluster()));
             shown.times.table = now;
         }
+        if old.lesson.is_some() != shown.lesson.is_some() {
+            shown.narration.clear();
+        }
         if self.preferences.narration_on
             && let Some(sentence) =
                 self.panels
@@ -188,6 +192,10 @@ impl App {
                     .narrate(self.lab.narration.story(), &self.lab.caption(), now)
         {
             shown.narration = sentence;
+        }
+        let lesson = self.lab.director.followed().zip(shown.lesson.as_ref());
+        if let Some(text) = lesson.and_then(|(lesson, at)| announcement(lesson, at)) {
+            shown.narration = text;
         }
         let changed = shown != self.shown;
         self.shown = shown;

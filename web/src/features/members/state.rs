@@ -3,6 +3,7 @@
 use crate::features::members::view::Members;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
+use crate::lab::history::conditions::usual_timing;
 use crate::lab::{Lab, Selection};
 use raft_sim::raft::Change;
 use raft_sim::{Action, NodeId, Observed};
@@ -24,7 +25,11 @@ pub fn add_spare_node(lab: &mut Lab) -> Reply {
     if !lab.act(Action::AddNode) || lab.director.is_in_challenge() {
         return Request::RunChanged.into();
     }
-    let added = Selection::Node(NodeId(lab.cluster().nodes()));
+    let (node, timing) = (NodeId(lab.cluster().nodes()), usual_timing(lab.cluster()));
+    if timing != lab.cluster().timing_of(node) && !lab.director.is_in_lesson() {
+        lab.act(Action::SetTiming { node, timing });
+    }
+    let added = Selection::Node(node);
     Reply::from(Request::Select(Some(added))).and(Request::RunChanged)
 }
 

@@ -10,6 +10,7 @@ use crate::i18n::{Text, language};
 use crate::lab::command::Command;
 use crate::lab::director::lesson::LessonPosition;
 use crate::lab::director::tour;
+use crate::ui::icons::Icon;
 use crate::ui::swipe::Swipe;
 use raft_lessons::{Exercise, Guide, Prediction, Progress};
 use raft_sim::{Action, Cluster, letter};
@@ -57,7 +58,13 @@ pub(crate) fn chapter_view(
     html! {
         <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
              data-progress={match at.progress { Progress::Waits => "waits", Progress::Tries => "tries", Progress::Done => "done" }}>
-            <div class="course-says" aria-live="polite">
+            <div class="course-says">
+                if at.stop == 0 && stop.exercise.is_none() && stop.predict.is_none() {
+                    <p class="course-title">
+                        <b>{ title(guide, number) }</b>
+                        if number > Some(0) { { " " }<span>{ words::NEW_CLUSTER }</span> }
+                    </p>
+                }
                 <p class="course-caption" data-caption="">{ rich_text(stop.says(done), onpress) }</p>
                 { for stop.exercise.as_ref().map(|exercise| exercise_view(exercise, at, buttons.tools, onpress)) }
                 { for stop.predict.as_ref().map(|predict| question_view(predict, at, onpress)) }
@@ -67,12 +74,26 @@ pub(crate) fn chapter_view(
                 }) }
             </div>
             <div class="course-buttons">
-                { button("course-back", words::BACK, "quiet-button", Press::Back, onpress) }
+                <span class="course-returns">
+                    if stop.wait.is_some() || stop.exercise.is_some() {
+                        <button type="button" class="button quiet-button course-replay" data-command="course-replay" aria-label={words::REPLAY}
+                                title={words::REPLAY} onclick={onpress.reform(|_: MouseEvent| Press::TryAgain)}>{ Icon::Retry.html() }</button>
+                    }
+                    { button("course-back", words::BACK, "quiet-button", Press::Back, onpress) }
+                </span>
                 { main_button(guide, number, at, onpress) }
                 { buttons.leave }
             </div>
             { progress_view(guide, number, at, onpress) }
         </div>
+    }
+}
+
+pub(super) fn title(guide: &Guide, number: Option<usize>) -> String {
+    let title = guide.chapter().title.plain(language());
+    match number {
+        Some(number) if number < raft_lessons::CORE_CHAPTERS => format!("{}. {title}", number + 1),
+        _ => title,
     }
 }
 

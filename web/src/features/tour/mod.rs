@@ -1,5 +1,6 @@
 //! The tour, the challenges and the glossary.
 
+pub mod announcement;
 pub(crate) mod caption;
 mod chapter;
 mod chapters;

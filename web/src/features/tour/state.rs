@@ -179,7 +179,10 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
                 return handle(after_chapter(lab), lab, runs);
             }
         }
-        Press::Back => lab.go_back(),
+        Press::Back => match before_chapter(lab) {
+            Some(press) => return handle(press, lab, runs),
+            None => lab.go_back(),
+        },
         Press::TryAgain => lab.try_again(),
         Press::Undo => challenge::undo(lab),
         Press::Show => lab.show_solution(),
@@ -231,6 +234,18 @@ const fn chapter_number(lab: &Lab) -> Option<usize> {
         Some(OpenLesson::Tour { number, .. }) => *number,
         _ => None,
     }
+}
+
+/// Returns where *Back* leads from the first step of a chapter or a card.
+pub fn before_chapter(lab: &Lab) -> Option<Press> {
+    lab.director
+        .built_in_guide()
+        .filter(|guide| guide.current() == 0)?;
+    Some(match chapter_number(lab) {
+        None => Press::Gallery,
+        Some(number @ 1..) if tour::has_next(number - 1) => Press::Chapter(number - 1, usize::MAX),
+        Some(_) => Press::Chapters,
+    })
 }
 
 fn after_chapter(lab: &Lab) -> Press {

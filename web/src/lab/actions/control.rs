@@ -5,6 +5,7 @@ use crate::lab::actions::presets::Preset;
 use crate::lab::actions::scenes::{PreparedScene, Scene, SceneNodes};
 use crate::lab::command::Command;
 use crate::lab::history::branches::BranchId;
+use crate::lab::history::conditions::usual_timing;
 use crate::lab::playback::clock::Speed;
 use crate::lab::texts;
 use raft_sim::Replay;
@@ -142,8 +143,8 @@ impl Lab {
         let presets = Preset::ALL
             .into_iter()
             .filter_map(|preset| preset.conditions().timing);
-        let mut known = [cluster.settings().timing()].into_iter().chain(presets);
-        let usual = cluster.settings().timing();
+        let usual = usual_timing(cluster);
+        let mut known = [usual].into_iter().chain(presets);
         known
             .find(|timing| timing.heartbeat_interval == current.heartbeat_interval)
             .unwrap_or(usual)
@@ -195,7 +196,7 @@ impl Lab {
 
     /// Restores the timeouts from the settings of the run.
     pub fn restore_default_timers(&mut self) {
-        let timing = self.cluster().settings().timing();
+        let timing = usual_timing(self.cluster());
         let nodes = self.cluster().node_ids();
         let customised = nodes.filter(|node| self.cluster().timing_of(*node) != timing);
         let actions: Vec<_> = customised

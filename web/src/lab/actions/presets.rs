@@ -1,5 +1,6 @@
 //! Presets for links, disks and timeouts, and the actions that apply them to a cluster.
 
+use crate::lab::history::conditions::usual_timing;
 use raft_sim::{Action, Cluster, DiskSettings, LinkSettings, Micros, Observed, Timing};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -93,7 +94,7 @@ impl Preset {
         let Conditions {
             link, disk, timing, ..
         } = self.conditions();
-        let timing = timing.unwrap_or(cluster.settings().timing());
+        let timing = timing.unwrap_or_else(|| usual_timing(cluster));
         let mut actions = Vec::new();
         if cluster.links().any(|other| other.dials != link) {
             actions.push(Action::SetAllLinks { dials: link });

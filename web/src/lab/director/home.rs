@@ -3,8 +3,10 @@
 
 use crate::lab::Lab;
 use crate::lab::director::Director;
+use crate::lab::director::lesson::OpenLesson;
 use crate::lab::history::branches::BranchId;
 use crate::lab::playback::clock::Speed;
+use raft_lessons::Guide;
 use raft_sim::{Instant, Run};
 
 /// State of the lab before a chapter, a challenge or a gallery card was opened.
@@ -13,7 +15,7 @@ pub(crate) struct StateBeforeLesson {
     run: PreviousRun,
     /// The lab's own branches. All others belong to chapters, challenges and gallery cards.
     branches: Vec<BranchId>,
-    speed: Speed,
+    pub(super) speed: Speed,
     playing: bool,
 }
 
@@ -57,6 +59,16 @@ impl Director {
     /// Returns `true` if a chapter, a challenge or a gallery card is open.
     pub const fn is_in_lesson(&self) -> bool {
         self.lesson.is_some()
+    }
+
+    /// Returns the guide of a chapter of the tour or of a card.
+    pub(crate) fn built_in_guide(&self) -> Option<&Guide> {
+        match &self.lesson {
+            Some(OpenLesson::Tour { guide, number, .. }) if number.is_some() || self.card.is_some() => {
+                Some(guide)
+            }
+            _ => None,
+        }
     }
 }
 
@@ -117,7 +129,6 @@ impl Lab {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::director::lesson::OpenLesson;
     use raft_sim::{Action, NodeId, Settings};
 
     fn lab(settings: Settings) -> Lab {

@@ -347,7 +347,7 @@ impl Lab {
     pub fn try_again(&mut self) {
         self.narration.notice = None;
         match &mut self.director.lesson {
-            Some(OpenLesson::Tour { guide, .. }) => guide.again(&mut self.history.run),
+            Some(OpenLesson::Tour { guide, .. }) => guide.replay(&mut self.history.run),
             Some(OpenLesson::Challenge { .. }) => return challenge::restart(self),
             None => return,
         }

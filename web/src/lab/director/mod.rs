@@ -3,6 +3,7 @@
 pub mod challenge;
 pub mod focus;
 pub mod gallery;
+pub mod hand_over;
 pub(super) mod home;
 pub mod lesson;
 pub mod live;

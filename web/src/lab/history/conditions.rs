@@ -1,7 +1,44 @@
 //! Conditions that the user has set in a run (links, disks, clocks, timeouts), copied to a new run. Other
 //! actions, such as cutting a link or stopping a node, are not copied.
 
-use raft_sim::{Action, Cluster, NodeId, Observed};
+use crate::lab::history::default_run;
+use raft_sim::{Action, Cluster, Micros, NodeId, Observed, Settings, Timing};
+
+/// Returns `true` for timeouts far above what the network needs, with which a lesson keeps nodes from campaigning.
+pub(crate) fn is_staged(timing: Timing, settings: &Settings) -> bool {
+    let suits_lab_timing = settings.link.latency.0 + settings.disk.flush.0 <= Micros::from_millis(50).0;
+    suits_lab_timing && timing.election_timeout_min >= Micros::from_millis(1_500)
+}
+
+/// Returns the timing of these settings, or the lab's own in place of a staged one.
+pub(crate) fn lab_timing(settings: &Settings) -> Timing {
+    if is_staged(settings.timing(), settings) {
+        default_run::settings().timing()
+    } else {
+        settings.timing()
+    }
+}
+
+/// Returns the timing to which the lab's controls return. A cluster that has left a staged timing does not return to it.
+pub(crate) fn usual_timing(cluster: &Cluster) -> Timing {
+    let first = cluster.settings().timing();
+    if cluster.timing_of(NodeId(1)) == first {
+        first
+    } else {
+        lab_timing(cluster.settings())
+    }
+}
+
+/// Keeps the staging that `from` has left out of the settings of the next run.
+pub(crate) fn without_staging(mut settings: Settings, from: &Cluster) -> Settings {
+    let usual = usual_timing(from);
+    if settings.timing() == from.settings().timing() && settings.timing() != usual {
+        settings.election_timeout_min = usual.election_timeout_min;
+        settings.election_timeout_max = usual.election_timeout_max;
+        settings.heartbeat_interval = usual.heartbeat_interval;
+    }
+    settings
+}
 
 /// Returns the actions that copy the conditions set by the user from `from` to `to`. A node that `from` lacks
 /// gets the conditions of node 1.
@@ -41,7 +78,7 @@ pub(crate) fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
             });
         }
         let timing = from.timing_of(source_node);
-        if timing != usual.timing() {
+        if timing != usual.timing() && timing != to.timing_of(node) {
             actions.push(Action::SetTiming { node, timing });
         }
         let clock = from.node(source_node).map(|view| view.clock);

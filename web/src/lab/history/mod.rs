@@ -3,7 +3,7 @@
 pub mod autosave;
 pub mod branches;
 pub mod compare;
-pub(super) mod conditions;
+pub(crate) mod conditions;
 pub mod default_run;
 pub mod loading;
 pub mod moments;
@@ -64,7 +64,7 @@ impl History {
 
     /// Returns `true` if any node's timeouts differ from the settings of the run.
     pub fn has_custom_timeouts(&self) -> bool {
-        let usual = self.cluster().settings().timing();
+        let usual = conditions::usual_timing(self.cluster());
         let mut nodes = self.cluster().node_ids();
         nodes.any(|node| self.cluster().timing_of(node) != usual)
     }

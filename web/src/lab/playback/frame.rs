@@ -20,6 +20,13 @@ impl Lab {
         let is_paced = self.speed() == Speed::AUTO && !self.director.is_in_lesson();
         if self.cluster().is_real() {
             to = self.real_playback_target(to);
+        } else if let Some(guide) = self.director.built_in_guide() {
+            to = (self.playback.step_pace).target(
+                &self.history.run,
+                guide,
+                wall_micros.min(FRAME_MAX_MICROS),
+                usual,
+            );
         } else if is_paced {
             let (run, feed) = (&self.history.run, &self.narration.feed);
             to = (self.playback.pace).target(run, feed, script, wall_micros.min(FRAME_MAX_MICROS), usual);

@@ -4,11 +4,13 @@ pub mod clock;
 mod frame;
 pub mod pace;
 pub mod span;
+mod step_pace;
 pub mod time;
 
 use crate::lab::playback::clock::{Clock, Speed};
 use crate::lab::playback::pace::Pace;
 use crate::lab::playback::span::Span;
+use crate::lab::playback::step_pace::StepPace;
 use crate::lab::playback::time::VisibleSpan;
 use raft_sim::{Instant, Micros};
 
@@ -16,6 +18,7 @@ use raft_sim::{Instant, Micros};
 pub struct Playback {
     pub(super) clock: Clock,
     pace: Pace,
+    step_pace: StepPace,
     pub(super) playing: bool,
     /// The part of the run that the timeline has shown since the last call of [`Self::follow`].
     shown: Span,
@@ -29,6 +32,7 @@ impl Playback {
         Self {
             clock: Clock::at(speed),
             pace: Pace::default(),
+            step_pace: StepPace::default(),
             playing: true,
             shown: Span::default(),
             zoomed: false,

@@ -177,13 +177,13 @@ fn without_digits(text: &str) -> impl Iterator<Item = char> {
     text.chars().filter(|ch| !ch.is_ascii_digit())
 }
 
-fn has_only_followers(cluster: &Cluster) -> bool {
+pub(crate) fn has_only_followers(cluster: &Cluster) -> bool {
     let mut running = (cluster.node_ids()).filter(|node| cluster.running(*node) == Some(Running::Running));
     running.all(|node| cluster.role(node) == Some(Role::Follower))
 }
 
 /// Returns `true` if nothing but heartbeats will arrive anywhere, and no client is being served.
-fn only_timers_run(cluster: &Cluster) -> bool {
+pub(crate) fn only_timers_run(cluster: &Cluster) -> bool {
     let will_arrive = |message: &MessageView| {
         let Endpoint::Node(to) = message.name.to else {
             return true;

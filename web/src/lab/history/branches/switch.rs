@@ -86,7 +86,7 @@ impl Lab {
 
     fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
         let same_seed = seed == self.cluster().seed();
-        match Run::new(settings, seed) {
+        match Run::new(conditions::without_staging(settings, self.cluster()), seed) {
             Ok(mut run) => {
                 let set = conditions::copy_actions(self.cluster(), run.cluster());
                 let conditions_kept = (!set.is_empty()).then_some(keeps_conditions);
