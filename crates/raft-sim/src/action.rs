@@ -262,6 +262,12 @@ pub enum Action {
     },
     /// Stop the writing, if it is on. A pending write is still retried until it is answered.
     StopWriting,
+    /// Start the nodes from disks with [given logs](crate::given). It must be the first thing that happens in a
+    /// run, whose settings come from [`Table::adapt`](crate::given::Table::adapt).
+    StartFromLogs {
+        /// The [address](crate::given::Table::address) of a table.
+        logs: String,
+    },
 }
 
 /// The state of a node's process.
@@ -353,6 +359,12 @@ pub enum ActError {
         /// The number of nodes, which is also the limit.
         nodes: u32,
     },
+    /// The table of logs is invalid.
+    #[error("{}", .0.cause(crate::story::Language::English))]
+    Logs(Box<crate::given::TableError>),
+    /// The run has begun, or has another number of nodes than the table of logs.
+    #[error("given logs need a new cluster with one stopped node for each log")]
+    LogsNeedNewCluster,
 }
 
 /// Data that an action needs but the node does not have.
@@ -419,7 +431,7 @@ pub(crate) fn one_of_each() -> Vec<Action> {
         "groups": [[1, 2], [3]],
         "link": {"latency": 20_000, "jitter": 0, "loss_per_million": 7, "duplicate_per_million": 0},
         "disk": {"flush": 2_000, "jitter": 500},
-        "command": "set x 5",
+        "command": "set x 5", "logs": "1,2/1/-",
         "message": {"from": "client", "to": {"node": 2}, "count": 300},
         "change": {"Steps": {
             "steps": [{"AddVoter": 4}, {"AddLearner": 1}, {"Remove": 2}],

@@ -5,6 +5,7 @@
 //! | `actions` | user actions and their checks |
 //! | `server`, `disk`, `network`, `client` | the parts of the cluster and the events that they handle |
 //! | `traffic` | the writes that the client sends by itself |
+//! | `given` | the start from a table of logs |
 //! | `queue` | scheduled events |
 //! | `journal` | events with their causes |
 //! | `view` | the state that the page displays |
@@ -14,6 +15,7 @@
 mod actions;
 mod client;
 mod disk;
+mod given;
 mod invariant_checks;
 pub(crate) mod journal;
 mod network;
@@ -91,6 +93,7 @@ pub struct Cluster {
     fingerprint: Fingerprint,
     /// Set if the cluster began as a replay of a real one.
     real: Option<Box<real::RealCluster>>,
+    given: Option<std::sync::Arc<crate::given::Table>>,
 }
 
 impl Cluster {
@@ -123,6 +126,7 @@ impl Cluster {
             has_accepted_unsafe_change: false,
             fingerprint: Fingerprint::START,
             real: None,
+            given: None,
             settings,
         };
         if !cluster.settings.all_stopped_at_start {

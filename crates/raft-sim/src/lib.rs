@@ -26,6 +26,7 @@ mod encoding;
 mod explore;
 mod fingerprint;
 mod former_names;
+pub mod given;
 mod id;
 mod invariants;
 pub mod kv;

@@ -64,6 +64,7 @@ pub fn short_name(entry: &StoreEntry) -> &str {
         StoreEntry::Comparison => ("data check", "Prüfsumme"),
         StoreEntry::Session => ("session", "Sitzung"),
         StoreEntry::Member => ("member", "Mitglied"),
+        StoreEntry::Given => ("given", "gegeben"),
         StoreEntry::Hidden => ("hidden", "verborgen"),
         _ => ("version", "Version"),
     };

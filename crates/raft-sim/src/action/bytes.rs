@@ -4,13 +4,14 @@
 use super::Action;
 use super::serialized::{ActionKind, SerializedAction};
 use crate::encoding::{PackError, Packer, Unpacker};
+use crate::given::Table;
 use crate::id::{Endpoint, MessageId};
 use crate::kv::COMMAND_BYTES_MAX;
 use crate::settings::{NodeSetting, Row, Settings};
 use raft::{Change, Micros, NodeId, Step, Transition};
 
 /// Number of optional fields in a [`SerializedAction`].
-const OPTIONAL_FIELD_COUNT: u32 = 16;
+const OPTIONAL_FIELD_COUNT: u32 = 17;
 
 impl Action {
     /// Largest number of groups in a partition, and of nodes in a group.
@@ -26,6 +27,7 @@ impl Action {
         groups.len() <= Self::GROUPS_MAX
             && groups.iter().all(|group| group.len() <= Self::GROUPS_MAX)
             && written.command.unwrap_or_default().len() <= COMMAND_BYTES_MAX as usize
+            && written.logs.unwrap_or_default().len() <= Table::BYTES_MAX
             && steps <= Self::STEPS_MAX
     }
 
@@ -48,6 +50,7 @@ impl Action {
             setting,
             value,
             pause,
+            logs,
         } = self.clone().into();
         packer.number(kind as u64);
         let parts: [bool; OPTIONAL_FIELD_COUNT as usize] = [
@@ -67,6 +70,7 @@ impl Action {
             setting.is_some(),
             value.is_some(),
             pause.is_some(),
+            logs.is_some(),
         ];
         packer.number(
             (0..)
@@ -121,6 +125,9 @@ impl Action {
         {
             packer.number(number);
         }
+        if let Some(logs) = logs {
+            packer.put(&*logs);
+        }
     }
 
     pub(crate) fn unpack(from: &mut Unpacker<'_>) -> Result<Self, PackError> {
@@ -152,6 +159,7 @@ impl Action {
             setting: has(13).then(|| unpack_setting(from)).transpose()?,
             value: has(14).then(|| from.number()).transpose()?,
             pause: has(15).then(|| from.number().map(Micros)).transpose()?,
+            logs: has(16).then(|| unpack_logs(from)).transpose()?,
         };
         written
             .try_into()
@@ -193,6 +201,13 @@ fn unpack_command(from: &mut Unpacker<'_>) -> Result<String, PackError> {
         return Err(PackError::Value("the length of a command"));
     }
     Ok(command.to_owned())
+}
+
+fn unpack_logs(from: &mut Unpacker<'_>) -> Result<String, PackError> {
+    let logs: &str = from.take()?;
+    (logs.len() <= Table::BYTES_MAX)
+        .then(|| logs.to_owned())
+        .ok_or(PackError::Value("the length of a table"))
 }
 
 fn unpack_groups(from: &mut Unpacker<'_>) -> Result<Vec<Vec<NodeId>>, PackError> {

@@ -87,6 +87,7 @@ action_kinds! {
     WipeDisk { node: node },
     StartWriting { pause: pause },
     StopWriting,
+    StartFromLogs { logs: logs },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.
@@ -127,6 +128,8 @@ pub(super) struct SerializedAction {
     pub(super) value: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) pause: Option<Micros>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) logs: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -157,6 +160,7 @@ impl SerializedAction {
             setting: None,
             value: None,
             pause: None,
+            logs: None,
         }
     }
 }

@@ -108,6 +108,7 @@ impl Cluster {
             Action::AwaitLife { within } => self.await_recovery(within, event),
             Action::StartWriting { pause } => self.start_writing(pause, event),
             Action::StopWriting => self.stop_writing(),
+            Action::StartFromLogs { logs } => self.start_from_logs(&logs, &causes),
         }
         Ok(event)
     }

@@ -74,7 +74,7 @@ pub struct EntryView {
     pub applied: bool,
     /// `true` if the node knows that the entry is on its disk.
     pub durable: bool,
-    /// Kind of content that only real nodes write, or `None` for other entries. If present, `text` contains
+    /// Kind of content of real nodes and given logs, or `None` for other entries. If present, `text` contains
     /// only the length of the content.
     pub store: Option<StoreEntry>,
 }
@@ -100,6 +100,8 @@ pub enum StoreEntry {
     /// Unknown content: an incident file contains zeros in its place, because the content could include
     /// clients' data.
     Hidden,
+    /// Unknown content: a [given log](crate::given) has only terms.
+    Given,
 }
 
 /// Content of an entry, decoded for display.

@@ -115,7 +115,23 @@ impl Run {
             .clone_from(&recording.actions);
         run.end = recording.end;
         run.expected = Some((recording.end, recording.fingerprint, recording.cause()));
+        run.go_to(run.start());
         Ok(run)
+    }
+
+    /// The first place of the run. Given logs are in place there: nothing leads to the empty disks before them.
+    #[must_use]
+    pub fn start(&self) -> Place {
+        let first = self
+            .timeline
+            .actions
+            .first()
+            .filter(|first| first.stamp == Stamp::default());
+        let has_logs = first.is_some_and(|first| matches!(first.action, Action::StartFromLogs { .. }));
+        Place {
+            events: 0,
+            actions: usize::from(has_logs),
+        }
     }
 
     /// The cluster at the current place.

@@ -95,6 +95,7 @@ pub fn store_entry(entry: &StoreEntry, language: Language) -> String {
             "from here on, all members know the commands of a later version",
             "ab hier kennen alle Mitglieder die Befehle einer neueren Version",
         ),
+        StoreEntry::Given => ("only its term is given", "nur sein Term ist vorgegeben"),
         StoreEntry::Hidden => (
             "content that the incident file leaves out, because it can include data of clients",
             "Inhalt, den die Vorfall-Datei weglässt, weil er Daten von Clients enthalten kann",

@@ -151,6 +151,10 @@ impl Localized for ActError {
                 };
                 format!("{} {lacks}", node_name(*node))
             }
+            Self::Logs(error) => error.cause(DE),
+            Self::LogsNeedNewCluster => {
+                "vorgegebene Logs brauchen einen neuen Cluster mit einem gestoppten Knoten je Log".to_owned()
+            }
             Self::TooManyNodes { nodes } => {
                 format!("es gibt schon {nodes} Knoten, mehr sind nicht möglich")
             }

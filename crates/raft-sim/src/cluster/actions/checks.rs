@@ -79,6 +79,7 @@ impl Cluster {
                 Err(ActError::TooManyNodes { nodes: self.nodes() })
             }
             Action::AddNode | Action::MendAll | Action::StopWriting => Ok(()),
+            Action::StartFromLogs { logs } => self.check_logs(logs),
             Action::StartWriting { pause } => {
                 Ok(check_span("pause", *pause, PAUSE_MIN, Settings::DELAY_MAX)?)
             }

@@ -148,6 +148,7 @@ impl Cluster {
         };
         let store = match (&text, entry.payload) {
             (EntryText::Bytes(_), Payload::Command(bytes)) if self.is_real() => real::store_entry(bytes),
+            (_, Payload::Command(crate::cluster::given::CONTENT)) => Some(super::StoreEntry::Given),
             _ => None,
         };
         EntryView {

@@ -181,6 +181,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::WipeDisk { .. }
         | Action::StartWriting { .. }
         | Action::StopWriting
+        | Action::StartFromLogs { .. }
         | Action::Configure { .. } => Vec::new(),
     }
 }

@@ -62,7 +62,7 @@ impl Run {
         if here > place || ahead {
             self.load_checkpoint_at(best);
         }
-        while self.place() < place {
+        while self.place() < place.max(self.start()) {
             if !self.step_event() {
                 break;
             }

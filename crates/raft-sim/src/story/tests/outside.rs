@@ -94,6 +94,9 @@ fn actions() -> Vec<Action> {
         Action::WipeDisk { node },
         Action::StartWriting { pause: Micros(2_000) },
         Action::StopWriting,
+        Action::StartFromLogs {
+            logs: "1,2/1/-".into(),
+        },
         Action::Configure {
             node,
             setting: crate::NodeSetting::LeaseReads,

@@ -1,0 +1,221 @@
+//! Says in one sentence why a text is no table.
+
+use super::rules::Broken;
+use super::{Row, Table};
+use crate::Settings;
+use crate::story::Language;
+use raft::Term;
+use std::fmt;
+
+/// Why a text is no [`Table`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TableError {
+    line: usize,
+    problem: Problem,
+    rows: Vec<Row>,
+    cells: Vec<(usize, usize)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Problem {
+    Empty,
+    TooLong,
+    TooManyNodes,
+    TooManyEntries,
+    HighTerm,
+    LongLabel,
+    SameLabel,
+    UnclearLabel,
+    Indexes,
+    IndexesOrLog,
+    NotATerm(String),
+    EntryAfterTerm,
+    Compacted,
+    Gap(usize),
+    TermFalls(usize),
+    EntryFromLaterTerm(Term),
+    LogMatching { same: usize, differs: usize },
+    TwoBeginnings(Term),
+    NoMajority(Term),
+}
+
+impl Problem {
+    pub(super) const fn at(self, line: usize) -> TableError {
+        TableError {
+            line,
+            problem: self,
+            rows: Vec::new(),
+            cells: Vec::new(),
+        }
+    }
+
+    fn says(&self, language: Language) -> String {
+        match self {
+            Self::Empty => tr!(
+                language,
+                "Write a line for each node, such as “A: 1 1 4”",
+                "Schreibe für jeden Knoten eine Zeile, etwa „A: 1 1 4“"
+            ),
+            Self::TooLong => tr!(
+                language,
+                "A table can have at most {} bytes",
+                "Eine Tabelle darf höchstens {} Bytes haben",
+                Table::BYTES_MAX
+            ),
+            Self::TooManyNodes => tr!(
+                language,
+                "a table can have at most {} nodes",
+                "Eine Tabelle darf höchstens {} Knoten haben",
+                Settings::NODES_MAX
+            ),
+            Self::TooManyEntries => tr!(
+                language,
+                "a log can have at most {} entries here",
+                "Ein Log darf hier höchstens {} Einträge haben",
+                Table::ENTRIES_MAX
+            ),
+            Self::HighTerm => tr!(
+                language,
+                "terms go up to {}, with spaces between them",
+                "Terms gehen bis {}, mit Leerzeichen dazwischen",
+                Table::TERM_MAX
+            ),
+            Self::LongLabel => tr!(
+                language,
+                "a label can have at most {} characters",
+                "Ein Name darf höchstens {} Zeichen haben",
+                Table::LABEL_CHARS_MAX
+            ),
+            Self::SameLabel => tr!(
+                language,
+                "an earlier line has the same label",
+                "Eine frühere Zeile hat denselben Namen"
+            ),
+            Self::UnclearLabel => tr!(
+                language,
+                "put a colon between the label and the terms, or delete the line",
+                "Setze einen Doppelpunkt zwischen Name und Terms, oder lösche die Zeile"
+            ),
+            Self::Indexes => tr!(
+                language,
+                "indexes must count 1, 2, 3 and so on",
+                "Die Indizes müssen 1, 2, 3 und so weiter zählen"
+            ),
+            Self::IndexesOrLog => tr!(
+                language,
+                "these may be indexes or terms, so put “index:” or a label in front",
+                "Das können Indizes oder Terms sein, also schreibe „Index:“ oder einen Namen davor"
+            ),
+            Self::NotATerm(word) => tr!(
+                language,
+                "in place of “{word}”, write a term from 1 up, “stopped” or “term 5”",
+                "Schreibe statt „{word}“ einen Term ab 1, „gestoppt“ oder „Term 5“"
+            ),
+            Self::EntryAfterTerm => tr!(
+                language,
+                "“term” and its number belong at the end of the line",
+                "„Term“ und seine Zahl gehören ans Ende der Zeile"
+            ),
+            Self::Compacted => tr!(
+                language,
+                "a snapshot has replaced the start of this log",
+                "Ein Snapshot hat den Anfang dieses Logs ersetzt"
+            ),
+            Self::Gap(index) => tr!(
+                language,
+                "entry {index} is missing, but a log has no gaps",
+                "Eintrag {index} fehlt, aber ein Log hat keine Lücken"
+            ),
+            Self::TermFalls(index) => tr!(
+                language,
+                "the term falls at entry {index}, which it never does in a log",
+                "Bei Eintrag {index} sinkt der Term, was er in einem Log nie tut"
+            ),
+            Self::EntryFromLaterTerm(term) => tr!(
+                language,
+                "a node with an entry of term {term} is at least in that term",
+                "Wer einen Eintrag aus Term {term} hat, ist mindestens in diesem Term"
+            ),
+            Self::LogMatching { same, differs } => tr!(
+                language,
+                "two logs agree at entry {same} but not at entry {differs}, which breaks Log Matching",
+                "Zwei Logs stimmen bei Eintrag {same} überein, aber nicht bei Eintrag {differs}, was Log Matching verletzt"
+            ),
+            Self::TwoBeginnings(term) => tr!(
+                language,
+                "term {term} begins at two different indexes, but it had only one leader",
+                "Term {term} beginnt an zwei verschiedenen Indizes, hatte aber nur einen Leader"
+            ),
+            Self::NoMajority(term) => tr!(
+                language,
+                "term {term} had a leader, so a majority must be at least in that term",
+                "Term {term} hatte einen Leader, also muss eine Mehrheit mindestens in diesem Term sein"
+            ),
+        }
+    }
+}
+
+impl TableError {
+    pub(super) fn impossible(Broken { problem, cells }: Broken, lines: &[usize], rows: Vec<Row>) -> Self {
+        let line = cells.last().map_or(0, |(row, _)| lines[*row]);
+        Self {
+            line,
+            problem,
+            rows,
+            cells,
+        }
+    }
+
+    /// The line, from 1. It is 0 if the error concerns the whole text.
+    #[must_use]
+    pub const fn line(&self) -> usize {
+        self.line
+    }
+
+    /// If no cluster can have these logs, the section of the paper with the rule that they break.
+    #[must_use]
+    pub const fn section(&self) -> Option<&'static str> {
+        match self.problem {
+            Problem::EntryFromLaterTerm(_) => Some("§5.1"),
+            Problem::TwoBeginnings(_) | Problem::NoMajority(_) => Some("§5.2"),
+            Problem::Gap(_) | Problem::TermFalls(_) | Problem::LogMatching { .. } => Some("§5.3"),
+            _ => None,
+        }
+    }
+
+    /// The whole table, if [`cells`](Self::cells) of it break a rule.
+    #[must_use]
+    pub fn rows(&self) -> &[Row] {
+        &self.rows
+    }
+
+    /// The cells that break a rule, as row and column from 0.
+    #[must_use]
+    pub fn cells(&self) -> &[(usize, usize)] {
+        &self.cells
+    }
+
+    /// Returns the cause, without its line or a full stop.
+    #[must_use]
+    pub fn cause(&self, language: Language) -> String {
+        let section = self.section().map(|section| format!(" ({section})"));
+        self.problem.says(language) + &section.unwrap_or_default()
+    }
+
+    /// Returns the line and the cause as a sentence.
+    #[must_use]
+    pub fn sentence(&self, language: Language) -> String {
+        match (self.line, self.cause(language)) {
+            (0, cause) => cause + ".",
+            (line, cause) => tr!(language, "Line {line}: {cause}.", "Zeile {line}: {cause}."),
+        }
+    }
+}
+
+impl fmt::Display for TableError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.sentence(Language::English))
+    }
+}
+
+impl std::error::Error for TableError {}

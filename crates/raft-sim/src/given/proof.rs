@@ -1,0 +1,160 @@
+//! Plays the runs of the real core that prove an answer.
+
+use super::Table;
+use super::safety::{Round, rank, rounds_before};
+use crate::{Action, Cluster, NodeSetting, Observed, Run, Settings, Timing};
+use raft::{Index, LogId, NodeId};
+
+/// Far more than it takes to repair ten logs entry by entry.
+const EVENTS_PER_WAIT_MAX: usize = 20_000;
+
+/// Continues [`Table::start`] with an election of `node`, until it has lost, or has repaired the log of every
+/// running node. Returns `None` unless the node is running.
+#[must_use]
+pub fn play_election(table: &Table, node: NodeId) -> Option<Run> {
+    let mut run = table.start();
+    campaign(&mut run, node)?;
+    if run.cluster().leader() == Some(node) {
+        repair(&mut run, node)?;
+    }
+    Some(run)
+}
+
+/// Continues [`Table::start`] until no log has the entry that `node` has at `index`. Returns `None` if there is no
+/// such entry, or if it is safe.
+#[must_use]
+pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
+    let mut run = table.start();
+    let entry = entry_at(run.cluster(), node, index)?;
+    let nodes: Vec<_> = run.cluster().ids().collect();
+    let without = (0..nodes.len()).filter(|row| entry_at(run.cluster(), nodes[*row], index) != Some(entry));
+    let winner = without.max_by_key(|row| rank(&table.rows()[*row].terms))?;
+    let rounds = rounds_before(table, winner)?;
+    for (node, _) in table.nodes().filter(|(_, row)| row.is_stopped) {
+        run.act(Action::Restart { node }).ok()?;
+    }
+    if !rounds.is_empty() {
+        // Nodes that are cut off must not campaign meanwhile.
+        let usual = run.cluster().settings().timing();
+        let never = Timing {
+            election_timeout_min: raft::Micros(Settings::ELECTION_MAX.0 / 2),
+            election_timeout_max: Settings::ELECTION_MAX,
+            ..usual
+        };
+        set_timing(&mut run, never)?;
+        for round in &rounds {
+            play_round(&mut run, round, &nodes)?;
+        }
+        set_timing(&mut run, usual)?;
+    }
+    campaign(&mut run, nodes[winner])?;
+    repair(&mut run, nodes[winner])?;
+    Some(run)
+}
+
+fn entry_at(cluster: &Cluster, node: NodeId, index: Index) -> Option<LogId> {
+    cluster.entry(node, index).map(|entry| entry.id)
+}
+
+fn wait(run: &mut Run, is_done: &dyn Fn(&Cluster) -> bool) -> Option<()> {
+    for _ in 0..EVENTS_PER_WAIT_MAX {
+        if is_done(run.cluster()) {
+            return Some(());
+        }
+        run.step_event();
+    }
+    None
+}
+
+fn set_timing(run: &mut Run, timing: Timing) -> Option<()> {
+    for node in run.cluster().ids() {
+        run.act(Action::SetTiming { node, timing }).ok()?;
+    }
+    Some(())
+}
+
+/// Lets `node` campaign until it leads, or has all answers in a term that was new to everybody.
+fn campaign(run: &mut Run, node: NodeId) -> Option<()> {
+    let term = |cluster: &Cluster, node| cluster.core(node).map(raft::Node::term);
+    let is_quiet = |cluster: &Cluster| cluster.messages().next().is_none() && cluster.are_disks_idle();
+    let ahead = run
+        .cluster()
+        .ids()
+        .max_by_key(|other| term(run.cluster(), *other))?;
+    if term(run.cluster(), ahead) > term(run.cluster(), node) {
+        // In an old term it would lose, or be deposed. So a first attempt only tells it the latest term.
+        run.act(Action::TimeOut { node }).ok()?;
+        wait(run, &Cluster::are_disks_idle)?;
+        let requests: Vec<_> = run.cluster().messages().map(|message| message.name).collect();
+        for name in requests.into_iter().filter(|name| name.to != ahead.into()) {
+            run.act(Action::DropMessage { name }).ok()?;
+        }
+        wait(run, &|cluster| term(cluster, node) >= term(cluster, ahead))?;
+    }
+    run.act(Action::TimeOut { node }).ok()?;
+    wait(run, &|cluster| {
+        cluster.leader() == Some(node) || is_quiet(cluster)
+    })
+}
+
+fn repair(run: &mut Run, leader: NodeId) -> Option<()> {
+    let last = run.cluster().core(leader)?.log().last();
+    wait(run, &|cluster| {
+        let mut cores = cluster.ids().filter_map(|node| cluster.core(node));
+        cores.all(|core| core.log().last() == last && core.commit_index() == last.index)
+            && cluster.are_disks_idle()
+    })
+}
+
+fn play_round(run: &mut Run, round: &Round, nodes: &[NodeId]) -> Option<()> {
+    let node = nodes[round.leader];
+    // One entry at a time, so that the leader can fail between two of them.
+    let limits = [NodeSetting::AppendBytesMax, NodeSetting::InflightMessagesMax];
+    for setting in limits {
+        run.act(Action::Configure {
+            node,
+            setting,
+            value: 1,
+        })
+        .ok()?;
+    }
+    campaign(run, node)?;
+    let mut waiting: Vec<_> = round
+        .overwrites
+        .iter()
+        .map(|(row, index)| (nodes[*row], *index))
+        .collect();
+    let reached = [node]
+        .into_iter()
+        .chain(waiting.iter().map(|(follower, _)| *follower))
+        .collect();
+    run.act(Action::Partition {
+        groups: vec![reached],
+    })
+    .ok()?;
+    while !waiting.is_empty() {
+        let done = |cluster: &Cluster| {
+            let mut waiting = waiting.iter();
+            waiting.position(|&(follower, index)| {
+                entry_at(cluster, follower, index) == entry_at(cluster, node, index)
+            })
+        };
+        wait(run, &|cluster| done(cluster).is_some())?;
+        let (follower, _) = waiting.remove(done(run.cluster())?);
+        run.act(Action::CutBoth { a: node, b: follower }).ok()?;
+    }
+    wait(run, &Cluster::are_disks_idle)?;
+    run.act(Action::Stop { node }).ok()?;
+    // Long enough to see that it is down.
+    run.advance_to(
+        run.cluster()
+            .now()
+            .plus(run.cluster().settings().heartbeat_interval),
+    );
+    for setting in limits {
+        let value = setting.get(&run.cluster().settings().config(node, 0));
+        run.act(Action::Configure { node, setting, value }).ok()?;
+    }
+    run.act(Action::MendAll).ok()?;
+    run.act(Action::Restart { node }).ok().map(drop)
+}
