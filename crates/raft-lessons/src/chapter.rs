@@ -150,6 +150,15 @@ impl Stop {
         self.caption.extras.as_ref().map_or(&[], |extras| &extras.claims)
     }
 
+    /// Returns whether this tour stop replaces the run by a new one, which begins as the chapter did.
+    #[must_use]
+    pub fn starts_over(&self) -> bool {
+        self.caption
+            .extras
+            .as_ref()
+            .is_some_and(|extras| extras.starts_over)
+    }
+
     pub(crate) fn preparations(&self) -> &[Preparation] {
         self.caption
             .extras

@@ -4,6 +4,7 @@ use crate::action::LessonAction;
 use crate::board::{Detail, Note};
 use crate::condition::Condition;
 use crate::sign::Sign;
+use raft_sim::given::Table;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Extras {
@@ -11,10 +12,13 @@ pub(crate) struct Extras {
     pub(crate) details: Vec<Detail>,
     /// Includes what earlier tour stops have hidden.
     pub(crate) hidden: Vec<Sign>,
+    pub(crate) starts_over: bool,
     pub(crate) preparations: Vec<Preparation>,
     pub(crate) claims: Vec<Claim>,
     /// What a challenge teaches. Only its task has this.
     pub(crate) learned: Option<crate::Caption>,
+    /// The logs that the lesson starts from. Only its summary or task has them.
+    pub(crate) logs: Option<Table>,
 }
 
 /// A `prepare` line, which happens at once, before its tour stop is shown.

@@ -2,7 +2,8 @@
 //! for, at any playback speed. The cluster is therefore always in the same state when the next tour stop
 //! starts. Going back jumps to an earlier point of the run.
 //!
-//! The guide owns the position in the chapter. The caller owns the run and passes it in.
+//! The guide owns the position in the chapter. The caller owns the run and passes it in. Entering a tour
+//! stop that [starts over](Stop::starts_over) replaces that run, and so does going back from one.
 
 use crate::action::LessonAction;
 use crate::chapter::{Chapter, Stop};
@@ -10,8 +11,9 @@ use crate::condition::Condition;
 use crate::event::LessonEvent;
 use crate::extras::{Claim, Preparation};
 use crate::node_ref::{NoSuchNode, NodeNames};
+use crate::start::chapter_run;
 use raft_sim::{
-    ActError, Action, EventId, Instant, Micros, NodeSetting, Observed, Place, Run, SettingsError,
+    ActError, Action, EventId, Instant, Micros, NodeSetting, Observed, Place, Recording, Run, SettingsError,
 };
 
 /// [`Guide::skip`] reports an error if the tour stop does not end within this simulated time.
@@ -40,6 +42,8 @@ struct StartedStop {
     names: NodeNames,
     /// The position in the run where this tour stop ended, or `None` if it has not ended.
     ended: Option<Place>,
+    /// The run of the tour stop before, if this one has started over.
+    replaced_run: Option<Recording>,
 }
 
 /// The state of a tour stop.
@@ -94,15 +98,7 @@ impl Guide {
     /// # Errors
     /// The chapter's settings are not valid.
     pub fn new(chapter: Chapter, seed: Option<u64>) -> Result<(Self, Run), SettingsError> {
-        // `Run::open` does not fail here, because the parser has already opened the same recording.
-        let recorded = chapter
-            .recording
-            .as_ref()
-            .and_then(|recording| Run::open(recording).ok());
-        let run = match recorded {
-            Some(run) => run,
-            None => Run::new(chapter.settings.clone(), seed.unwrap_or(chapter.seed))?,
-        };
+        let run = chapter_run(&chapter, seed.unwrap_or(chapter.seed))?;
         let guide = Self {
             chapter,
             started: Vec::new(),
@@ -303,7 +299,11 @@ impl Guide {
             return Ok(true);
         }
         self.started.truncate(self.current);
-        let entered = self.enter(run);
+        let entered = if self.stop().starts_over() {
+            self.start_over(run)
+        } else {
+            self.enter(run)
+        };
         if entered.is_err() {
             self.current -= 1;
         }
@@ -322,7 +322,7 @@ impl Guide {
         let just_started = is_waiting && run.cluster().now() <= current_stop.since.1.plus(grace_period);
         match self.current.checked_sub(1) {
             None if run.place() == start => return false,
-            Some(before) if run.place() == start || just_started => self.current = before,
+            Some(_) if run.place() == start || just_started => self.leave_backwards(run),
             _ => {}
         }
         let after_actions = self.current_stop().map_or(start, |started| started.after_actions);
@@ -332,8 +332,22 @@ impl Guide {
 
     /// Plays the previous tour stop again from its start, or this one if it is the first.
     pub fn previous(&mut self, run: &mut Run) {
-        self.current = self.current.saturating_sub(1);
+        self.leave_backwards(run);
         self.replay(run);
+    }
+
+    /// Makes the previous tour stop the current one, with its run.
+    fn leave_backwards(&mut self, run: &mut Run) {
+        if let Some(replaced) = self
+            .current_stop()
+            .and_then(|started| started.replaced_run.as_ref())
+        {
+            // A run beyond the limits of a recording cannot be restored.
+            let Ok(restored) = Run::open(replaced) else { return };
+            *run = restored;
+            self.started.truncate(self.current);
+        }
+        self.current = self.current.saturating_sub(1);
     }
 
     /// Plays this tour stop again from the instant at which it started.
@@ -398,6 +412,17 @@ impl Guide {
             .or(stop.wait.as_ref())
     }
 
+    /// Enters the current tour stop on a new run. After an error, `run` is unchanged.
+    fn start_over(&mut self, run: &mut Run) -> Result<(), GuideError> {
+        let replaced = run.recording();
+        let mut new =
+            chapter_run(&self.chapter, replaced.seed).expect("`Guide::new` has accepted the settings");
+        self.enter(&mut new)?;
+        self.started[self.current].replaced_run = Some(replaced);
+        *run = new;
+        Ok(())
+    }
+
     fn enter(&mut self, run: &mut Run) -> Result<(), GuideError> {
         let before = run.place();
         let mut names = match self
@@ -424,6 +449,7 @@ impl Guide {
             since,
             names,
             ended: None,
+            replaced_run: None,
         });
         Ok(())
     }

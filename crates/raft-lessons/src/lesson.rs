@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn lessons_in_the_documentation_can_be_opened_and_played() {
         let lessons = documented();
-        assert_eq!(lessons.len(), 2);
+        assert_eq!(lessons.len(), 3);
         for text in lessons {
             let opened = Opened::read(text.as_bytes()).unwrap();
             assert_eq!(opened, Opened::Lesson(text.to_owned()));
@@ -138,7 +138,10 @@ mod tests {
             .into_iter()
             .map(|text| Lesson::check(text).unwrap())
             .collect();
-        assert!(matches!(lessons[..], [Lesson::Chapter(_), Lesson::Challenge(_)]));
+        assert!(matches!(
+            lessons[..],
+            [Lesson::Chapter(_), Lesson::Chapter(_), Lesson::Challenge(_)]
+        ));
     }
 
     fn utf16(text: &str) -> Vec<u8> {
@@ -209,7 +212,7 @@ mod tests {
 
     #[test]
     fn challenge_with_a_wrong_solution_is_refused() {
-        let text = documented()[1].replace("solve: time out C", "solve: time out B");
+        let text = documented()[2].replace("solve: time out C", "solve: time out B");
         let faults = Lesson::check(&text).unwrap_err().to_string();
         assert!(faults.contains("does not reach the goal"), "{faults}");
     }

@@ -33,6 +33,7 @@ mod look;
 mod node_ref;
 mod parse;
 mod sign;
+mod start;
 mod tour;
 
 pub use action::LessonAction;

@@ -10,6 +10,7 @@ mod condition;
 mod extras;
 mod header;
 mod lines;
+mod logs;
 mod look;
 mod loops;
 mod node_state;
@@ -220,6 +221,10 @@ impl Reader {
                     self.caption(&mut exercise.task, line);
                 }
                 "hint" => self.caption(exercise.hint.get_or_insert_default(), line),
+                "log" => self.fault(
+                    number,
+                    "`log` belongs before the first stop: `prepare: start over` returns to those logs",
+                ),
                 key => self.fault(
                     number,
                     format!(

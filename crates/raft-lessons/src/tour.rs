@@ -16,6 +16,7 @@ pub const TOUR: &[&str] = &[
     include_str!("../chapters/12-snapshots.txt"),
     include_str!("../chapters/13-reading.txt"),
     include_str!("../chapters/14-clients.txt"),
+    include_str!("../chapters/15-figure-7.txt"),
 ];
 
 /// How many chapters of [`TOUR`] are its core. The others are extras, which can be read in any order.

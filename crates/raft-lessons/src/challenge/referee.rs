@@ -91,7 +91,7 @@ impl Referee {
     /// # Errors
     /// The challenge cannot start.
     pub fn open(challenge: Challenge) -> Result<(Self, Run), Unplayable> {
-        let mut run = Run::new(challenge.settings.clone(), challenge.seed)?;
+        let mut run = crate::start::new_run(&challenge.settings, challenge.seed, &challenge.task)?;
         if let Some(after) = &challenge.after {
             until(&mut run, after, OPENING_EVENTS_MAX)?;
         }

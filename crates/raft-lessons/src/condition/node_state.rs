@@ -22,6 +22,8 @@ pub(crate) enum Property {
     EntryTerm(u64, u64),
     /// A leader has committed the entry at this index, whether or not the node knows.
     Committed(u64),
+    /// Every leader of every run from the given logs has the entry at this index.
+    Safe(u64),
     /// The state machine has this value.
     StoresValue(String, i64),
     /// Both logs end with the same entry, and are therefore equal (§5.3).
@@ -62,6 +64,7 @@ impl NodeState {
             Property::Committed(index) => {
                 entry(index).is_some_and(|entry| entry.committed || entry.committed_by_leader)
             }
+            Property::Safe(index) => cluster.given()?.is_safe(entry(index)?.id),
             Property::StoresValue(key, value) => {
                 cluster.machine(node.id).and_then(|machine| machine.get(key)) == Some(*value)
             }

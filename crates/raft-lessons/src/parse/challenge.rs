@@ -9,7 +9,16 @@ use crate::chapter::Caption;
 use crate::condition::Condition;
 use crate::faults::{Fault, Faults};
 
-const HEADER_KEYS: [&str; 7] = ["challenge", "title", "task", "nodes", "seed", "speed", "cluster"];
+const HEADER_KEYS: [&str; 8] = [
+    "challenge",
+    "title",
+    "task",
+    "nodes",
+    "seed",
+    "speed",
+    "cluster",
+    "log",
+];
 const CHALLENGE_KEYS: [&str; 11] = [
     "task", "learned", "after", "do", "allowed", "goal", "never", "par", "hint", "then", "solve",
 ];
@@ -133,7 +142,7 @@ impl Draft {
             },
             key => {
                 let fallback_hint = format!(
-                    "a challenge has title, nodes, seed, speed, cluster, {}",
+                    "a challenge has title, nodes, seed, speed, cluster, log, {}",
                     CHALLENGE_KEYS.join(", ")
                 );
                 let suggestion = suggest::closest(key, CHALLENGE_KEYS.into_iter().chain(HEADER_KEYS));

@@ -16,6 +16,14 @@ impl Reader {
                     self.hidden.extend(signs);
                 }
             }),
+            "prepare" if line.value.split_whitespace().eq(["start", "over"]) => {
+                extras.starts_over = true;
+                if extras.preparations.is_empty() {
+                    Ok(())
+                } else {
+                    Err("`start over` must be the first `prepare` of its stop".into())
+                }
+            }
             "prepare" => {
                 let preparation = self.preparation(line, nodes);
                 return extras.preparations.extend(preparation);

@@ -10,8 +10,8 @@ use raft_sim::mutants::Mutant;
 use raft_sim::story::Language;
 use raft_sim::{Micros, Run, Settings};
 
-const KEYS: [&str; 8] = [
-    "chapter", "title", "summary", "nodes", "seed", "speed", "cluster", "run",
+const KEYS: [&str; 9] = [
+    "chapter", "title", "summary", "nodes", "seed", "speed", "cluster", "run", "log",
 ];
 /// The first words of all settings in a `cluster` line. The error for an unknown setting uses them to suggest
 /// a correction.
@@ -95,7 +95,7 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
         stops: Vec::new(),
     };
     (format.set_defaults)(&mut chapter);
-    for line in lines {
+    for line in lines.iter().filter(|line| line.key != "log") {
         if let Err(what) = take(format, line, &mut chapter) {
             faults.push(Fault {
                 line: line.number,
@@ -103,6 +103,7 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
             });
         }
     }
+    faults.extend(super::logs::read(lines, &mut chapter).err());
     if let Err(error) = chapter.settings.validate() {
         let line = lines
             .iter()

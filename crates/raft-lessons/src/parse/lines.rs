@@ -72,6 +72,7 @@ const KEYWORDS: &[&str] = &[
     "speed",
     "cluster",
     "run",
+    "log",
     "stop",
     "say",
     "call",

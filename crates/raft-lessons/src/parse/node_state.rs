@@ -25,9 +25,11 @@ pub(super) fn read(text: &str, node_names: &[String], nodes: u32) -> Result<Opti
     let index = committed.take("entry").then(|| committed.number()).flatten();
     let (node, property) = if let Some(index) = index {
         let node = committed.take("of").then(|| committed.node_ref()).transpose()?;
-        let node = node.filter(|_| committed.rest() == "is committed");
-        let node = node.ok_or("write the whole condition: `entry 2 of A is committed`")?;
-        (node, Property::Committed(index))
+        match (node, &committed.rest()[..]) {
+            (Some(node), "is committed") => (node, Property::Committed(index)),
+            (Some(node), "is safe") => (node, Property::Safe(index)),
+            _ => return Err("write the whole condition: `entry 2 of A is committed`".into()),
+        }
     } else {
         let Some(node) = words.optional_node_ref()? else {
             return Ok(None);

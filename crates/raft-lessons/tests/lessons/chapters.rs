@@ -65,6 +65,9 @@ fn every_chapter_takes_less_than_eight_minutes() {
         let mut from = 0;
         let mut animation_time = 0;
         for (stop, at) in chapter.stops.iter().zip(&played.stops) {
+            if stop.starts_over() {
+                from = 0;
+            }
             animation_time += (at.0 - from) * u64::from(stop.slowness.unwrap_or(chapter.slowness));
             from = at.0;
         }

@@ -4,6 +4,7 @@
 mod challenges;
 mod chapters;
 mod faults;
+mod logs;
 mod minimum_moves;
 mod navigation;
 mod sentences;
