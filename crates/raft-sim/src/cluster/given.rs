@@ -7,8 +7,9 @@ use crate::given::Table;
 use raft::{EntriesBuilder, Index, Instant, Payload, Write, WriteId};
 use std::sync::Arc;
 
-/// The content of a given entry. It is no command, so it leaves the state machine as it is.
-pub(super) const CONTENT: &[u8] = b"?";
+/// The content of a given entry. It is no command, so it leaves the state machine as it is. It exceeds the
+/// smallest limit of an append, one byte, so that a leader can send it without its own empty entry.
+pub(super) const CONTENT: &[u8] = b"??";
 
 impl Cluster {
     /// The table from which the run has started, if it has.

@@ -33,9 +33,9 @@ pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
     for (node, _) in table.nodes().filter(|(_, row)| row.is_stopped) {
         run.act(Action::Restart { node }).ok()?;
     }
+    let usual = run.cluster().settings().timing();
     if !rounds.is_empty() {
         // Nodes that are cut off must not campaign meanwhile.
-        let usual = run.cluster().settings().timing();
         let never = Timing {
             election_timeout_min: raft::Micros(Settings::ELECTION_MAX.0 / 2),
             election_timeout_max: Settings::ELECTION_MAX,
@@ -45,10 +45,12 @@ pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
         for round in &rounds {
             play_round(&mut run, round, &nodes)?;
         }
-        set_timing(&mut run, usual)?;
     }
     campaign(&mut run, nodes[winner])?;
     repair(&mut run, nodes[winner])?;
+    if !rounds.is_empty() {
+        set_timing(&mut run, usual)?;
+    }
     Some(run)
 }
 
@@ -86,7 +88,12 @@ fn campaign(run: &mut Run, node: NodeId) -> Option<()> {
         run.act(Action::TimeOut { node }).ok()?;
         wait(run, &Cluster::are_disks_idle)?;
         let requests: Vec<_> = run.cluster().messages().map(|message| message.name).collect();
-        for name in requests.into_iter().filter(|name| name.to != ahead.into()) {
+        // A needless request could be overtaken by the next one, and its refusal would count against that.
+        let must_ask = term(run.cluster(), ahead) > term(run.cluster(), node);
+        for name in requests
+            .into_iter()
+            .filter(|name| !must_ask || name.to != ahead.into())
+        {
             run.act(Action::DropMessage { name }).ok()?;
         }
         wait(run, &|cluster| term(cluster, node) >= term(cluster, ahead))?;
