@@ -28,6 +28,9 @@ pub(super) enum Problem {
     UnclearLabel,
     Indexes,
     IndexesOrLog,
+    TitleOrLog,
+    NumbersOrTerms,
+    Groups,
     NotATerm(String),
     EntryAfterTerm,
     Compacted,
@@ -105,6 +108,21 @@ impl Problem {
                 language,
                 "these may be indexes or terms, so put “index:” or a label in front",
                 "Das können Indizes oder Terms sein, also schreibe „Index:“ oder einen Namen davor"
+            ),
+            Self::TitleOrLog => tr!(
+                language,
+                "this may be a title or a log, so delete it, or end it with “: -”",
+                "Das kann ein Titel oder ein Log sein, also lösche es oder beende es mit „: -“"
+            ),
+            Self::NumbersOrTerms => tr!(
+                language,
+                "the first column may number the lines, so begin each node’s line with a label and a colon",
+                "Die erste Spalte zählt vielleicht die Zeilen, also beginne die Zeile jedes Knotens mit Name und Doppelpunkt"
+            ),
+            Self::Groups => tr!(
+                language,
+                "write one log on each line, with the same separator between all its terms",
+                "Schreibe ein Log je Zeile, mit demselben Trennzeichen zwischen allen Terms"
             ),
             Self::NotATerm(word) => tr!(
                 language,

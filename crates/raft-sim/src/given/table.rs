@@ -56,7 +56,8 @@ impl Table {
     /// The text is ambiguous or beyond a limit, or no cluster can have these logs.
     pub fn parse(text: &str) -> Result<Self, TableError> {
         let rows = parse::rows(text)?;
-        parse::check_first_row(&rows)?;
+        parse::check_for_indexes(&rows)?;
+        parse::check_first_column(&rows)?;
         Self::new(rows)
     }
 
@@ -87,7 +88,13 @@ impl Table {
             };
             rows.push((line, row));
         }
-        let mut table = Self::new(rows)?;
+        let mut table = Self::new(rows.clone()).or_else(|_| {
+            // New voters may not yet know the term in which the old ones have elected a leader.
+            for (_, row) in &mut rows {
+                row.term = None;
+            }
+            Self::new(rows)
+        })?;
         let highest = table.highest_term();
         if highest == table.last_term() {
             for row in &mut table.rows {
