@@ -6,6 +6,7 @@
 //! test -p raftarium-tests --test compatibility links -- --ignored`.
 
 use raft_sim::faults::FaultRun;
+use raft_sim::given::{Table, play_loss};
 use raft_sim::link::Link;
 use raft_sim::raft::{Change, Step, Transition};
 use raft_sim::{
@@ -500,12 +501,23 @@ fn new_links() -> Vec<NewLink> {
             None,
         ),
         (
+            "given",
+            "a run starts from given logs, and loses an entry that a majority has",
+            given_logs(),
+            None,
+        ),
+        (
             "large",
             "the longest fault run that fits into a link",
             large_recording(),
             None,
         ),
     ]
+}
+
+fn given_logs() -> Recording {
+    let table = Table::parse("S1: 3 stopped term 3\n(b) 1 4\n1 2 5").unwrap();
+    play_loss(&table, B, Index(1)).unwrap().recording()
 }
 
 /// Stores a link of this version, unless the file exists.

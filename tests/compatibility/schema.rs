@@ -63,6 +63,12 @@ fn schema_accepts_a_known_client_that_keeps_writing() {
     Schema::read().check(&value(&run.recording())).unwrap();
 }
 
+#[test]
+fn schema_accepts_a_run_from_given_logs() {
+    let table = raft_sim::given::Table::parse(raft_sim::given::FIGURE_7).unwrap();
+    Schema::read().check(&value(&table.start().recording())).unwrap();
+}
+
 fn json_files(directory: &Path, found: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
         let path = entry.path();
@@ -146,6 +152,11 @@ fn schema_and_parser_reject_the_same_recordings() {
         ("/settings/snapshots", json!({"every": 0})),
         ("/settings/limits", json!({"sessions": 1_048_577})),
         ("/actions/0/action", json!({"do": "start_writing"})),
+        ("/actions/0/action", json!({"do": "start_from_logs"})),
+        (
+            "/actions/0/action",
+            json!({"do": "start_from_logs", "logs": "1".repeat(8_193)}),
+        ),
         ("/actions/0/action", json!({"do": "explode"})),
         ("/actions/0/action", json!({"do": "stop"})),
         ("/actions/0/action", json!({"do": "stop", "node": 1, "to": 2})),

@@ -8,6 +8,7 @@ mod elections;
 mod extreme_values;
 mod fault_runs;
 mod former_names;
+mod given;
 #[path = "../host/mod.rs"]
 mod host;
 mod invariants;

@@ -116,6 +116,11 @@ pub(super) fn etcd() -> Result<()> {
     run_checked(tests.env("RAFTARIUM_PEERS", data))
 }
 
+/// The first tier runs a sample of these tables.
+pub(super) fn tables() -> Result<()> {
+    run_checked(workspace("package(raft-sim) & test(/^given::/)")?.args(["--run-ignored", "only"]))
+}
+
 /// The first tier tests the core with all its features.
 pub(super) fn core_without_features() -> Result<()> {
     // Without optimisation, these tests compile in a fifth of the time, which outweighs their slower run.

@@ -52,6 +52,7 @@ const LONG_TIER: &[Stage] = &[
     ("systems", systems, "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, "the core passes the published tests of etcd's raft"),
     ("release", native::release, "recordings replay to the same fingerprints in a release build"),
+    ("tables", native::tables, "the answers for 5,000 tables of logs agree with a brute-force search"),
     ("stops", stops, "in Chromium: every stop of the tour, the element, and more sizes, themes and languages"),
     ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
     ("firefox", firefox, "the published page in Firefox ESR, except for tests that need Chromium"),

@@ -1,0 +1,139 @@
+//! Tables as people type or paste them.
+
+use super::{table, terms};
+use proptest::prelude::*;
+use raft_sim::given::Table;
+use raft_sim::story::Language;
+
+#[test]
+fn pasted_forms_give_the_same_run() {
+    let run = |table: Table| {
+        let mut run = table.start();
+        run.advance_to(raft_sim::Instant(500_000));
+        (
+            Vec::from_iter(table.rows().iter().map(terms)),
+            run.cluster().fingerprint(),
+        )
+    };
+    let expected = Ok(run(Table::from_address("1,1,4/1,2/-").unwrap()));
+    let mut texts = vec![
+        "A: 1 1 4\nB: 1 2\nC:",
+        "C: -\nA: 1 1 4\nB: 1 2",
+        "\u{feff}S1\t1\t1\t4\r\nS2\t1\t2\t\r\nS3\t\t\t\r\n",
+        "sep=;\rKnoten;1;2;3\rKnoten 1;1;1;4\rKnoten 2;1;2;\rKnoten 3;;;",
+        "node,log\n\"a\",\"1,1,4\"\n\"b\",\"1,2\"\n\"c\",\"\"",
+        "Figure 7\n\nlog index 1 2 3 4\n(a) 1 1 4\n\n(b) 1\u{a0}2\n(c) \u{2013}",
+        "Question 2: who can win?\nServer 1: 1, 1, 4\nServer 2: 1, 2\nServer 3: empty",
+        "Logs\n====\n1 1 4\n1 2\n-",
+        "## Figure 7\n- A: 1 1 4\n- B: 1 2\n- C: -",
+        "| Node | 1 | 2 | 3 |\n|---|---|---|---|\n| **A** | 1 | 1 | 4 |\n| B | 1 | 2 | |\n| C | | | |",
+        "|#|1|2|3|\n|-|-|-|-|\n|A|1|1|4|\n|B|1|2|-|\n|C|-|-|-|",
+        "|Node|Log|\n|:-:|:-:|\n|A|`1 1 4`|\n|B|1 2|\n|C||",
+        "S1=[1,1,4]\nS2 = [1, 2]\nS3=[]",
+        "A=1 1 4\nB=1 2\nC=-",
+        "[1, 1, 4]\n[1, 2]\n[]",
+        "(a)1 1 4\n(b)1 2\n(c)",
+        "1. 1 1 4\n2) 1 2\n(3) -",
+        "A\u{ff1a}1 1 4\nB\u{ff1a}1 2\nC\u{ff1a}-",
+        "1 1 4\u{b}1 2\u{2028}-",
+        "Chile: 1 1 4\nIndia: 1 2\nPeru: -",
+        "Position: 1 2 3\nA: 1 1 4\nB: 1 2\nC: -",
+    ];
+    texts.retain(|text| Table::parse(text).map(run) != expected);
+    assert_eq!(texts, [""; 0]);
+}
+
+#[test]
+fn state_of_a_node_is_read_in_its_usual_spellings() {
+    for text in [
+        "1 2 stopped term 5",
+        "A;1;2;;Term 5;gestoppt",
+        "A 1 2 (crashed, term=5)",
+        "A (stopped): 1 2 term5",
+    ] {
+        assert!(table(text).address().ends_with("1,2,stopped,term5"), "{text}");
+    }
+}
+
+#[test]
+fn empty_log_in_the_first_line_is_no_title() {
+    for text in [
+        "Server A:\nServer B: 1",
+        "Server 1\t\t\nServer 2\t1",
+        "Alice: -\nBob: 1",
+        "S1\nS2 1",
+    ] {
+        assert_eq!(
+            Vec::from_iter(table(text).rows().iter().map(terms)),
+            [vec![], vec![1]],
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn unclear_text_gets_a_sentence_with_its_line() {
+    let (nodes, entries, bytes) = ("1\n".repeat(12), "1 ".repeat(41), " ".repeat(8_193));
+    let mut cases = vec![
+        ("", 0, "a line for each node"),
+        (&bytes, 0, "8192 bytes"),
+        (&nodes, 12, "11 nodes"),
+        (&entries, 1, "40 entries"),
+        ("A: 1114", 1, "spaces"),
+        ("a name that goes on and on and on: 1", 1, "24 characters"),
+        ("A: 1\r\n\r\nA: 1", 3, "same label"),
+        ("A: 0 1", 1, "“0”"),
+        ("A: 1 term 2 2", 1, "at the end"),
+        ("A\t1\t\t2", 1, "entry 2 is missing"),
+        ("index 0 1 2\nA 1 1 1", 1, "must count"),
+        ("\t1\t2\nA\t1\t1", 1, "indexes or terms"),
+        ("A 1 1\nB 1\n  1 2", 3, "indexes or terms"),
+        ("Name,1,2\nA,1,1", 1, "colon"),
+        ("Server 1 1 2\nServer 2 1", 1, "colon"),
+        ("leader for term 8 1 1\n(a) 1", 1, "“for”"),
+        ("old leader 1 1\nB 1", 1, "colon"),
+        ("Alice 1 stopped\nB 1", 1, "colon"),
+        ("A 1 1 term: 5", 1, "colon"),
+        ("Alice: 1 x\nBob: 1", 1, "“x”"),
+        ("Alice:\nBob: 1", 1, "title or a log"),
+        ("1-1-2\n1-1", 1, "“1-1-2”"),
+        ("1x 1 2", 1, "“1x”"),
+        ("A: 1*3", 1, "“1*3”"),
+        ("A: 1\n...", 2, "“...”"),
+        ("1 1; 1 1; 1", 1, "one log"),
+        ("[[1,1],[1,2]]", 1, "one log"),
+        ("node,log,term\nA,1 1,3", 2, "one log"),
+        ("1\t1\t1\n2\t1\t1\n3\t1", 1, "first column"),
+    ];
+    cases.retain(|(text, line, cause)| {
+        !Table::parse(text).is_err_and(|error| error.line() == *line && error.to_string().contains(cause))
+    });
+    assert_eq!(cases, []);
+}
+
+const LABEL: &str =
+    "([-A-Ca12 #*/|,;=_.:()\\[\t\"`]|--|index|log|node|term|stopped|leader|\\PC|\\s|\\p{Cc}){0,4}";
+const BODY: &str = "(: |:|\t| |,|)(-|1|1 1|1,2|1 2 3 4|)( stopped| term 4||)";
+
+proptest! {
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(10_000) })]
+
+    #[test]
+    fn any_text_gives_a_sentence_or_a_table_that_survives_writing(
+        lines in prop::collection::vec(
+            (prop::string::string_regex(LABEL).unwrap(), prop::string::string_regex(BODY).unwrap()),
+            1..4,
+        )
+    ) {
+        let text = Vec::from_iter(lines.into_iter().map(|(label, body)| label + &body)).join("\n");
+        for result in [Table::parse(&text), Table::from_address(&text)] {
+            match result {
+                Ok(table) => {
+                    prop_assert_eq!(Table::from_address(&table.address()), Ok(table.clone()));
+                    prop_assert_eq!(Table::parse(&table.to_string()), Ok(table));
+                }
+                Err(error) => prop_assert_ne!(error.sentence(Language::German), error.to_string()),
+            }
+        }
+    }
+}
