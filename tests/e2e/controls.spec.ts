@@ -1033,6 +1033,30 @@ const AREAS: Record<string, Checks> = {
     },
   },
 
+  "given logs": {
+    "edit-logs field:logs logs-example who-can-win which-are-safe": async ({ user, page }) => {
+      await user.press("edit-logs");
+      await user.write("field:logs", "A: 1 x");
+      await says(page, "#logs-status.fault", "Line");
+      await user.press("logs-example");
+      await user.press("who-can-win");
+      await user.press("which-are-safe");
+      await shows(page, '[data-can-win="BDE"][data-safe="9"]');
+    },
+    "tab-logs stage:election watch-election run-from-here back-to-table": async ({ user, page }) => {
+      await visit(page, "logs/1,2/1/1");
+      await user.press("tab-feed");
+      await user.press("tab-logs");
+      await user.press("who-can-win");
+      for (const name of ["stage:election", "watch-election", "run-from-here"]) {
+        await user.press(name);
+        await shows(page, '[data-command="back-to-table"]');
+        await user.press("back-to-table");
+        await shows(page, '[data-can-win="ABC"]');
+      }
+    },
+  },
+
   phone: {
     "sheet-feed sheet-inspector": async ({ user, cluster, page }) => {
       await page.setViewportSize(PHONE);
@@ -1113,7 +1137,7 @@ const ELSEWHERE: Record<string, string> = {
 };
 
 /** These areas run only with `--all`. Their controls mostly change what is shown, and other specs press them daily. */
-const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "search", "phone", ...Object.keys(OTHER_PAGES)];
+const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
 
 const namesOf = (checks: Checks) => Object.keys(checks).flatMap((names) => names.split(" "));
 const KNOWN = [...Object.values({ ...AREAS, ...OTHER_PAGES }).flatMap(namesOf), ...Object.keys(ELSEWHERE)];

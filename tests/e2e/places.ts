@@ -154,6 +154,7 @@ export function places({ compact, query = "" }: { compact: boolean; query?: stri
     dialog("glossary"),
     dialog("challenges"),
     dialog("gallery"),
+    address("given logs", "logs/1,2,4/1,2/1,2/1/1,3", "[data-logs]"),
     address("challenge", "challenge/swap-all", ".task"),
     address("chapter", "tour/leader", ".course[data-tour]"),
   ];

@@ -21,6 +21,7 @@ const SELECTORS: Record<string, string> = {
   "stage:link": "[data-link]",
   "stage:message": ".message[role=button]",
   "stage:client": "[data-client]",
+  "stage:election": "[data-election]",
   "radio:way": "[name=way]",
   "radio:theme": "[name=theme]",
   "radio:language": "[name=language]",

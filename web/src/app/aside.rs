@@ -5,6 +5,7 @@ use crate::app::{App, Msg};
 use crate::features::branches::state as branches;
 use crate::features::challenges::{task, texts::TASK};
 use crate::features::command_button::CommandButton;
+use crate::features::given::texts::LOGS;
 use crate::features::inspector::content::Inspector;
 use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, title};
 use crate::features::invariants::view::{
@@ -56,6 +57,7 @@ impl App {
                 &link.callback(Msg::Settings),
                 &link.callback(Msg::Preferences),
             ),
+            Panel::Logs => self.panels.logs.view(&self.lab, &link.callback(Msg::Given)),
             Panel::Legend => html! { <Legend /> },
             Panel::Task => task::view(page, &self.lessons.tour.onpress()),
             Panel::Feed | Panel::Spacetime => Html::default(),
@@ -102,11 +104,13 @@ impl App {
     }
 
     fn panel_view(&self, ctx: &Context<Self>, open: Panel) -> Html {
-        let is_alone = open == Panel::Legend || open == Panel::Settings && tour::in_chapter(&self.lab);
-        let heading = if open == Panel::Legend {
-            legend_texts::LEGEND_TITLE
-        } else {
-            Command::Settings.label()
+        let (is_alone, heading) = match open {
+            Panel::Legend => (true, legend_texts::LEGEND_TITLE),
+            Panel::Logs => (self.layout.compact, LOGS),
+            _ => (
+                open == Panel::Settings && tour::in_chapter(&self.lab),
+                Command::Settings.label(),
+            ),
         };
         // On a phone, the sheet covers the caption.
         let in_caption = self
@@ -165,6 +169,7 @@ impl App {
         html! {
             <div class="tabs">
                 if self.lab.director.is_in_challenge() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
+                if !self.layout.compact && (open == Panel::Logs || self.shown.facts.has_given_logs) { { tab("tab-logs", Panel::Logs, LOGS.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
                 if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }

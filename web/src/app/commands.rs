@@ -14,9 +14,9 @@ use crate::features::tour::view::Press;
 use crate::features::why::state as why;
 use crate::features::{preferences, side_panel};
 use crate::i18n::{Language, language};
-use crate::lab::Selection;
 use crate::lab::command::Command;
 use crate::lab::playback::clock::Speed;
+use crate::lab::{Selection, given};
 
 impl App {
     /// Runs a command, or shows the reason if it is not allowed.
@@ -69,6 +69,11 @@ impl App {
             }
             Command::Scene(scene) => return controls.scenes.play(scene, lab, runs, stage),
             Command::Write => controls.form.focus(),
+            Command::EditLogs => return self.panels.logs.edit(lab, runs),
+            Command::BackToTable => {
+                given::back_to_table(lab);
+                return Reply::from(Request::Show(Panel::Logs)).and(Request::RunChanged);
+            }
             Command::NewSeed => return runs.reseed(lab),
             // Inside a lesson, a reset restarts the lesson.
             Command::Reset if lab.director.followed().is_some() => return self.press(Press::TryAgain),

@@ -58,6 +58,7 @@ impl App {
                 Reply::RENDER
             }
             Action::Click(what) => {
+                self.panels.logs.wants_focus = matches!(what, Target::Proof(_));
                 let newcomer = self.is_newcomer();
                 pointer::click(what, &mut self.lab, newcomer)
             }

@@ -24,6 +24,7 @@ use crate::features::branches::state::{self as branches, Comparison};
 use crate::features::client::state::{self as client, CommandForm};
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::state::{self as gallery, Gallery};
+use crate::features::given::state::{self as given, Editor};
 use crate::features::layout::{Layout, Panel, is_compact};
 use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
@@ -63,6 +64,7 @@ pub enum Msg {
     Embed(embed::Msg),
     Export(export::Msg),
     Gallery(gallery::Msg),
+    Given(given::Msg),
     Import(import::Msg),
     Live(live::Msg),
     Members(members::Msg),
@@ -126,6 +128,7 @@ struct StageControls {
 struct Panels {
     diagram: DiagramPanel,
     why: Why,
+    logs: Editor,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -168,6 +171,7 @@ impl Component for App {
             panels: Panels {
                 diagram: DiagramPanel::new(link.callback(Msg::Spacetime)),
                 why: Why::new(link.callback(Msg::Why)),
+                logs: Editor::default(),
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),
@@ -266,6 +270,7 @@ impl Component for App {
         self.panels.why.highlight(&self.lab);
         anchors::publish(&self.stage);
         self.panels.why.focus_answer();
+        self.panels.logs.pass_focus();
         crate::ui::widgets::blur_disabled_control();
     }
 }

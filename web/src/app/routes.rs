@@ -8,6 +8,7 @@ use crate::features::runs::start::shown;
 use crate::features::tour::state::{self as tour, PendingAction};
 use crate::features::tour::view::{Press, Section};
 use crate::i18n;
+use crate::lab::given;
 use raft_lessons::LessonLink;
 
 impl App {
@@ -50,7 +51,10 @@ impl App {
             return;
         }
         // Close the open dialog, because it belongs to the previous address.
-        self.layout.overlay = None;
+        let had_dialog = self.layout.overlay.take().is_some();
+        if fragment.is_empty() && !had_dialog {
+            given::leave(&mut self.lab);
+        }
         address::without_history_entry(|| match fragment.as_str() {
             "" => self.go_home(),
             link if link.contains("run=") => {
@@ -81,6 +85,10 @@ impl App {
                     Reply::RENDER
                 }
             }
+        } else if address::names_logs(fragment) {
+            self.panels
+                .logs
+                .open_address(fragment, &mut self.lab, &mut self.runs)
         } else if fragment.contains("run=") {
             self.runs.open_link(fragment, &mut self.lab)
         } else if let Some(reply) = self

@@ -15,12 +15,12 @@ use crate::features::spacetime::view::PickedView;
 use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
 use crate::features::tour::announcement::announcement;
-use crate::lab::Notice;
 use crate::lab::command::Facts;
 use crate::lab::director::lesson::{LessonPosition, OpenLesson};
 use crate::lab::playback::clock::Speed;
 use crate::lab::story::caption::Caption;
 use crate::lab::story::feed::FeedView;
+use crate::lab::{Notice, given};
 use raft_lessons::Verdict;
 use std::rc::Rc;
 
@@ -119,6 +119,7 @@ impl App {
     pub(super) fn refresh(&mut self) -> bool {
         self.lab.follow();
         let task = self.follow_task();
+        self.panels.logs.follow(&self.lab, &mut self.layout);
         let diagram = self
             .layout
             .shows(Panel::Spacetime)
@@ -196,6 +197,8 @@ impl App {
         let lesson = self.lab.director.followed().zip(shown.lesson.as_ref());
         if let Some(text) = lesson.and_then(|(lesson, at)| announcement(lesson, at)) {
             shown.narration = text;
+        } else if let Some(answer) = given::caption(&self.lab) {
+            shown.narration = answer.says;
         }
         let changed = shown != self.shown;
         self.shown = shown;

@@ -73,6 +73,7 @@ impl App {
                 .map_or(Reply::NOTHING, |embed| embed.update(msg, lab, runs.is_ready())),
             Msg::Export(msg) => sharing.export.update(msg, lab, runs),
             Msg::Gallery(msg) => lessons.gallery.update(msg, lab, runs, layout.overlay.as_ref()),
+            Msg::Given(msg) => panels.logs.update(msg, lab, runs),
             Msg::Import(msg) => sharing.import.update(msg, lab, self.live.is_watching()),
             Msg::Members(msg) => members::update(msg, lab),
             Msg::Pointer(msg) => controls.pointer.update(msg, lab, &mut self.stage, newcomer),

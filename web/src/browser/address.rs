@@ -69,7 +69,12 @@ pub fn set_fragment(fragment: Option<&str>) {
 /// each challenge is a part, and so is the lab. A link to a run belongs to the lab.
 fn adds_history_entry(from: &str, to: &str) -> bool {
     let is_lab = |fragment: &str| fragment.is_empty() || fragment.contains("run=");
-    from != to && !(is_lab(from) && is_lab(to))
+    from != to && !(is_lab(from) && is_lab(to) || names_logs(from) && names_logs(to))
+}
+
+/// Returns `true` for the editor of logs, which is one part of the page, whatever its table.
+pub fn names_logs(fragment: &str) -> bool {
+    fragment == "logs" || fragment.starts_with("logs/")
 }
 
 /// Removes query and fragment from the address.

@@ -85,6 +85,8 @@ pub enum Panel {
     Metrics,
     Settings,
     Legend,
+    /// The editor for a table of logs.
+    Logs,
     /// The task of the open challenge. It is never a sheet.
     Task,
 }

@@ -12,6 +12,7 @@ pub mod client;
 pub mod command_button;
 pub mod embed;
 pub mod gallery;
+pub mod given;
 pub mod inspector;
 pub mod invariants;
 pub mod layout;

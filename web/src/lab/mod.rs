@@ -6,6 +6,7 @@
 pub mod actions;
 pub mod command;
 pub mod director;
+pub mod given;
 pub mod history;
 pub mod narration;
 pub mod playback;
@@ -49,6 +50,7 @@ pub struct Lab {
     pub selected: Selected,
     pub narration: Narration,
     pub director: Director,
+    given: given::Given,
 }
 
 impl Lab {
@@ -64,6 +66,7 @@ impl Lab {
             selected: Selected::default(),
             narration: Narration::default(),
             director: Director::default(),
+            given: given::Given::default(),
         }
     }
 
@@ -126,7 +129,8 @@ impl Lab {
     /// Returns the facts as if this node were selected.
     pub fn facts_about(&self, node: Option<NodeId>) -> Facts {
         Facts {
-            at_start: self.history.run.place() == raft_sim::Place::default(),
+            at_start: self.history.run.place() == self.history.run.start(),
+            has_given_logs: given::origin(self).is_some(),
             at_end: match self.director.is_live() {
                 true => self.follows_present(),
                 false => self.history.run.is_at_end(),
@@ -187,7 +191,7 @@ impl Lab {
 
     /// Returns the sentence under the stage.
     pub fn caption(&self) -> Caption {
-        Caption::of(self.cluster(), &self.narration.feed)
+        given::caption(self).unwrap_or_else(|| Caption::of(self.cluster(), &self.narration.feed))
     }
 
     /// Returns the feed (the list of all events) of the branch that the panels show.

@@ -41,7 +41,7 @@ const COMMON_COMMANDS: [&[Command]; 3] = [
         Command::Open,
     ],
     &[
-        Command::AddNode,
+        Command::EditLogs,
         Command::Settings,
         Command::Theme,
         Command::Language,

@@ -34,7 +34,7 @@ pub struct Runs {
     /// The text of the last lesson that the user opened from a file or a link.
     pub lesson: Option<String>,
     /// In an embedded page: whether a run plays as soon as it is loaded.
-    autoplay: Option<bool>,
+    pub autoplay: Option<bool>,
     send: Callback<Msg>,
 }
 
@@ -146,6 +146,18 @@ impl Runs {
             self.restore_more(lab);
         }
         self.save(lab);
+    }
+
+    /// Puts the user's own run into the lab at once: leaves a lesson, and restores the run of the last visit.
+    pub fn settle(&mut self, lab: &mut Lab) {
+        self.go_home(lab);
+        if self.starting && !self.is_loading() {
+            self.restore_last(lab);
+        }
+        self.before_new_run(lab);
+        if !self.is_ready() {
+            self.keep_current(lab);
+        }
     }
 
     /// Must be called when a new run has started.

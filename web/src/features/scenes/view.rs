@@ -1,7 +1,7 @@
 //! What there is to try: a row of actions on the cluster above the stage, and a dialog that adds the scenes.
 
 use crate::features::command_button::CommandButton;
-use crate::features::layout::Overlay;
+use crate::features::layout::{Overlay, Panel};
 use crate::features::page::Page;
 use crate::features::request::Request;
 use crate::features::scenes::texts;
@@ -9,6 +9,7 @@ use crate::i18n;
 use crate::lab::actions::scenes::Scene;
 use crate::lab::command::Command;
 use crate::lab::command::search::Choice;
+use crate::lab::given;
 use crate::ui::dialogs::Dialog;
 use crate::ui::icons::Icon;
 use yew::prelude::*;
@@ -26,10 +27,22 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
                     onclick={page.on(move |_: MouseEvent| Request::Command(command))}>{ command.label() }</button>
         }
     };
+    let back = if page.facts.has_given_logs && !page.layout.shows(Panel::Logs) {
+        let command = if given::is_at_table(page.lab) {
+            Command::EditLogs
+        } else {
+            Command::BackToTable
+        };
+        Some((command, command.label()))
+    } else {
+        shown
+            .filter(|(_, back)| *back)
+            .map(|_| (Command::PreviousBranch, texts::BACK))
+    };
     html! {
         <div class="scenes" role="group" aria-label={texts::SCENES} data-scenes="">
-            if shown.is_some_and(|(_, back)| back) {
-                <CommandButton command={Command::PreviousBranch} label={AttrValue::from(texts::BACK)} facts={page.facts}
+            if let Some((command, label)) = back {
+                <CommandButton {command} label={AttrValue::from(label)} facts={page.facts}
                                class="scene strong" onclick={page.on(Request::Command)} />
             }
             <span class="scenes-first">{ for ON_THIS_CLUSTER.map(button) }</span>
@@ -52,7 +65,7 @@ pub fn dialog(page: &Page) -> Html {
     html! {
         <Dialog name="scenes" title={texts::SCENES} onclose={page.onclose()}>
             <h3 class="scene-title">{ texts::THIS_CLUSTER }</h3>
-            <ul class="scene-list">{ for ON_THIS_CLUSTER.map(item) }</ul>
+            <ul class="scene-list">{ for ON_THIS_CLUSTER.map(item) }{ item(Command::EditLogs) }</ul>
             <h3 class="scene-title">{ texts::PREPARED }</h3>
             <ul class="scene-list" data-prepared="">{ for Scene::ALL.map(Command::Scene).map(item) }</ul>
         </Dialog>

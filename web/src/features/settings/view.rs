@@ -163,7 +163,9 @@ fn start_settings(props: &SettingsProps) -> Html {
                 <h3>{ i18n::CLUSTER }</h3>
                 <p class="quiet">{ words::START_SETTINGS_NOTE }</p>
                 <SeedField seed={props.seed} onseed={props.send.reform(Msg::Seed)} />
-                <Switch name="all-stopped" label={i18n::ALL_STOPPED} on={settings.all_stopped_at_start} onchange={onstopped} />
+                if !props.facts.has_given_logs {
+                    <Switch name="all-stopped" label={i18n::ALL_STOPPED} on={settings.all_stopped_at_start} onchange={onstopped} />
+                }
             </section>
             { features(settings, &props.send) }
         </>

@@ -101,6 +101,8 @@ pub enum Command {
     Write,
     /// Switch the client's routine writes on or off.
     KeepWriting,
+    EditLogs,
+    BackToTable,
     NewSeed,
     /// Start again with the same seed and without the user's actions.
     Reset,
@@ -164,6 +166,8 @@ pub enum Command {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub at_start: bool,
+    /// `true` if the lab's own run has started from a table of logs.
+    pub has_given_logs: bool,
     /// `true` if the end of the run is shown.
     pub at_end: bool,
     pub playing: bool,

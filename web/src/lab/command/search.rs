@@ -36,7 +36,8 @@ pub enum Choice {
 
 /// Synonyms that people use to search for a command.
 #[rustfmt::skip]
-const SYNONYMS: [(Command, Text); 17] = [
+const SYNONYMS: [(Command, Text); 18] = [
+    (Command::EditLogs, Text::new("figure 7 exam quiz type paste", "abbildung figure 7 klausur prüfung quiz eingeben")),
     (Command::Play, Text::new("pause hold freeze run", "pause anhalten laufen")),
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
@@ -59,10 +60,15 @@ const SYNONYMS: [(Command, Text); 17] = [
 /// Finds the commands, nodes and links that match all searched words. Matches at the start of words in the
 /// name or its synonyms come first, then other matches in the name, then matches in the description. Within
 /// each of these three groups, available results come first. Words of the glossary and then lessons follow the
-/// second group, or the third if only their description matches.
+/// second group, or the third if only their description matches. A question about a word of the glossary finds
+/// that word, even if some of the searched words do not match.
 pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
     let wanted = folded(words);
-    let words: Vec<&str> = wanted.split_whitespace().collect();
+    let words: Vec<&str> = wanted
+        .trim_end()
+        .trim_end_matches('?')
+        .split_whitespace()
+        .collect();
     let mut found: Vec<((u8, bool, u8), Hit)> = Vec::new();
     let mut offer = |hit: Hit| {
         let synonyms = SYNONYMS
@@ -111,9 +117,7 @@ pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
         }
     }
     let mut offer_reading = |section: Command, choice, name: &str, keywords: &str, help: &str| {
-        // An empty search lists only what can be done.
-        let Some(rank) = rank(&words, &folded(name), &folded(keywords), help).filter(|_| !words.is_empty())
-        else {
+        let Some((group, order)) = reading_rank(&words, section, &folded(name), keywords, help) else {
             return;
         };
         let hit = Hit {
@@ -123,22 +127,16 @@ pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
             key: None,
             available: section.available(facts),
         };
-        // Lessons keep their order, so the chapter about a subject comes before its card and its challenge.
-        let order = if section == Command::Glossary {
-            RANK_IN_NAME + 1 + rank
-        } else {
-            u8::MAX
-        };
-        found.push(((rank.max(RANK_IN_NAME) - RANK_STRONG_MATCH, true, order), hit));
+        found.push(((group, true, order), hit));
     };
     for word in GLOSSARY {
-        let (called, means) = (word.called(language()), word.means(language()));
+        let details = word.details(language()).unwrap_or_default();
         offer_reading(
             Command::Glossary,
             Choice::Word(word.name),
-            called,
+            word.called(language()),
             word.name,
-            means,
+            format!("{} {details}", word.means(language())).trim_end(),
         );
     }
     for topic in topics {
@@ -159,6 +157,48 @@ pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
 const RANK_STRONG_MATCH: u8 = 3;
 /// Rank of the other matches in the name.
 const RANK_IN_NAME: u8 = 4;
+
+/// Returns the group of a lesson or a word of the glossary, and its order in that group.
+fn reading_rank(
+    words: &[&str],
+    section: Command,
+    name: &str,
+    keywords: &str,
+    help: &str,
+) -> Option<(u8, u8)> {
+    let group = |rank: u8| rank.max(RANK_IN_NAME) - RANK_STRONG_MATCH;
+    // An empty search lists only what can be done.
+    let rank = rank(words, name, &folded(keywords), help).filter(|_| !words.is_empty());
+    if section != Command::Glossary {
+        // Lessons keep their order, so the chapter about a subject comes before its card and its challenge.
+        return Some((group(rank?), u8::MAX));
+    }
+    if rank.is_none_or(|rank| rank > RANK_IN_NAME)
+        && let Some(shared) = words_answered(words, name, help)
+    {
+        return Some((group(RANK_IN_NAME), u8::MAX - shared));
+    }
+    rank.map(|rank| (group(rank), RANK_IN_NAME + 1 + rank))
+}
+
+/// Counts the other words of a question that occur in the explanation of `name`. `None` if there are none, or
+/// if the question does not mention `name`.
+fn words_answered(question: &[&str], name: &str, explanation: &str) -> Option<u8> {
+    /// Shorter words, such as "the", occur everywhere.
+    const LETTERS_MIN: usize = 4;
+    /// Only the start of a word counts, so that "persisted" finds "persistent".
+    const STEM_LETTERS: usize = 7;
+    let subject = question
+        .iter()
+        .find(|word| matches!(word.strip_prefix(name), Some("" | "s" | ",")))?;
+    let explanation = folded(explanation);
+    let shared = question.iter().filter(|word| {
+        *word != subject
+            && word.len() >= LETTERS_MIN
+            && explanation.contains(word.get(..STEM_LETTERS).unwrap_or(word))
+    });
+    u8::try_from(shared.count()).ok().filter(|count| *count > 0)
+}
 
 fn rank(words: &[&str], label: &str, synonyms: &str, help: &str) -> Option<u8> {
     let whole = words.join(" ");
@@ -290,6 +330,8 @@ mod tests {
             ("snapshot", "take-snapshot"),
             ("why", "ask-why"),
             ("glossary", "glossary"),
+            ("figure 7", "edit-logs"),
+            ("exam", "edit-logs"),
         ] {
             let mut facts = facts();
             (facts.branched, facts.member.has_leader) = (true, true);
@@ -307,9 +349,37 @@ mod tests {
         for word in GLOSSARY {
             let found = search(word.called(language()), &facts());
             let means = word.means(language());
-            assert!(found.iter().any(|hit| hit.help == means), "{}", word.name);
+            assert!(
+                found.iter().any(|hit| hit.help.starts_with(means)),
+                "{}",
+                word.name
+            );
         }
         assert_eq!(search("nextIndex", &facts())[0].label, "Glossary: nextIndex");
+    }
+
+    #[test]
+    fn first_result_of_a_question_shows_the_answer() {
+        for (typed, answer) in [
+            (
+                "How does lastLogIndex differ from prevLogIndex?",
+                "prevLogIndex is in",
+            ),
+            (
+                "Does a stopped node still count for the majority?",
+                "still counts",
+            ),
+            ("stopped majority", "still counts"),
+            ("Must commitIndex be saved?", "need not be saved"),
+            ("commitIndex saved", "need not be saved"),
+            ("is commitIndex persisted", "need not be saved"),
+            ("persistent", "need not be saved"),
+            ("How can a node skip a term?", "skips their terms"),
+            ("skip term", "skips their terms"),
+        ] {
+            let first = search(typed, &facts()).into_iter().next().expect(typed);
+            assert!(first.help.contains(answer), "{typed}: {}", first.label);
+        }
     }
 
     fn choices(words: &str) -> Vec<Choice> {
@@ -346,6 +416,7 @@ mod tests {
         }
         assert!(choices("Log Matching").contains(&lesson("gallery/no-previous")));
         assert!(choices("matchIndex").contains(&lesson("tour/repair")));
+        assert!(choices("logs")[..2].contains(&Choice::Command(Command::EditLogs)));
         assert!(choices("server").contains(&Choice::Word("node")));
     }
 

@@ -2,7 +2,7 @@
 
 use crate::lab::playback::clock::{FRAME_MAX_MICROS, Speed};
 use crate::lab::playback::pace::{Forecast, NoScript, Script};
-use crate::lab::{EVENTS_PER_FRAME_MAX, Lab};
+use crate::lab::{EVENTS_PER_FRAME_MAX, Lab, given};
 
 impl Lab {
     /// Advances the run by the wall time since the last frame, converted to simulated time. Does nothing
@@ -30,6 +30,9 @@ impl Lab {
         } else if is_paced {
             let (run, feed) = (&self.history.run, &self.narration.feed);
             to = (self.playback.pace).target(run, feed, script, wall_micros.min(FRAME_MAX_MICROS), usual);
+        }
+        if let Some(end) = given::proof_end(self).filter(|end| self.now() < *end && *end <= to) {
+            (to, self.playback.playing) = (end, false);
         }
         if !self.follow_lesson(to) {
             script.advance(&mut self.history.run, to, EVENTS_PER_FRAME_MAX);

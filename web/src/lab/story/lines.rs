@@ -25,7 +25,7 @@ use catch_up::CatchUp;
 use command::Command;
 use election::Election;
 use network::Network;
-use raft_sim::{Cluster, EventId, EventKind, Instant, Record, Term};
+use raft_sim::{Action, Cluster, EventId, EventKind, Instant, Record, Term};
 use retry::Retries;
 use std::rc::Rc;
 use traffic::{Traffic, Writes};
@@ -298,6 +298,14 @@ impl Story {
             open_line.write(&self.network);
         }
         self.network.take(record);
+        if let (EventKind::Acted(action), Some(table)) = (&record.what, cluster.given()) {
+            match action {
+                Action::StartFromLogs { .. } => self.network.add_stopped(table.nodes().map(|(node, _)| node)),
+                // A proof uses these only to put events in order.
+                Action::SetTiming { .. } | Action::Configure { .. } if !is_by_user => return,
+                _ => {}
+            }
+        }
         if self.traffic.absorb(record, &self.network, cluster) {
             return;
         }

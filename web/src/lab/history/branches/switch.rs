@@ -8,7 +8,8 @@ use crate::lab::history::History;
 use crate::lab::history::branches::{BranchId, Branches, INACTIVE_BRANCH_CHECKPOINTS};
 use crate::lab::history::conditions;
 use crate::lab::texts;
-use crate::lab::{FEED_LINES, Invariants, Lab, Selection};
+use crate::lab::{FEED_LINES, Invariants, Lab, Selection, given};
+use raft_sim::given::Table;
 use raft_sim::{NodeId, Recording, Run, Settings, Stamp};
 
 impl History {
@@ -84,11 +85,26 @@ impl Lab {
         self.begin_with(settings, seed, false);
     }
 
-    fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
+    fn begin_with(&mut self, mut settings: Settings, seed: u64, keeps_conditions: bool) {
+        let table = self.cluster().given();
+        let logs = table
+            .filter(|table| table.rows().len() == settings.nodes as usize)
+            .map(Table::action);
+        if table.is_some() {
+            // The nodes wait for their given logs, so without those they would never start.
+            settings.all_stopped_at_start = logs.is_some();
+        }
         let same_seed = seed == self.cluster().seed();
         match Run::new(conditions::without_staging(settings, self.cluster()), seed) {
             Ok(mut run) => {
-                let set = conditions::copy_actions(self.cluster(), run.cluster());
+                if let Some(logs) = logs {
+                    drop(run.act(logs));
+                }
+                let mut set = conditions::copy_actions(self.cluster(), run.cluster());
+                // The timeouts of a proof are not the user's.
+                if given::proof_end(self).is_some() {
+                    set.clear();
+                }
                 let conditions_kept = (!set.is_empty()).then_some(keeps_conditions);
                 // `act` fails for a condition that the new settings do not allow. Such a condition is
                 // skipped.
@@ -172,7 +188,7 @@ impl Lab {
         self.history.branches.set_aside(stays.then_some(before), name);
     }
 
-    fn notify_evicted(&mut self, gone: Option<String>) {
+    pub(in crate::lab) fn notify_evicted(&mut self, gone: Option<String>) {
         if let Some(name) = gone {
             self.notify(texts::branch_evicted(&name), Some(Command::UndoDelete));
         }

@@ -80,6 +80,14 @@ impl Network {
         self.last_leader_term
     }
 
+    /// Adds members that have not started. The journal may never mention them.
+    pub(super) fn add_stopped(&mut self, nodes: impl Iterator<Item = NodeId>) {
+        for node in nodes {
+            self.nodes.insert(node);
+            self.down.insert(node);
+        }
+    }
+
     pub(super) fn take(&mut self, record: &Record) {
         self.logs.take(record);
         if let Some(node) = record.node

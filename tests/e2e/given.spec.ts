@@ -1,0 +1,90 @@
+// A teacher types a table of logs, asks about it, and watches the proofs.
+import { expect, findings, type Lab, test, travel } from "./lab.ts";
+
+const FIGURE_7 = `A: 1 1 1 4 4 5 5 6 6 6 stopped
+B: 1 1 1 4 4 5 5 6 6
+C: 1 1 1 4
+D: 1 1 1 4 4 5 5 6 6 6 6
+E: 1 1 1 4 4 5 5 6 6 6 7 7
+F: 1 1 1 4 4 4 4
+G: 1 1 1 2 2 2 3 3 3 3 3`;
+
+const field = (lab: Lab) => lab.page.locator("[data-logs]");
+const status = (lab: Lab) => lab.page.locator("#logs-status");
+const caption = (lab: Lab) => lab.page.locator(".caption-says");
+
+test("figure 7 is typed in on a first visit, answered and proved", async ({ lab, page }) => {
+  await page.goto("./");
+  await lab.command("menu").click();
+  await lab.menu().getByText("Edit the logs").click();
+  await field(lab).click();
+  const entries = await page.evaluate(() => history.length);
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.type(FIGURE_7.slice(0, 35));
+  await expect(lab.nodes()).toHaveCount(2);
+  await page.keyboard.type(FIGURE_7.slice(35));
+  await expect(field(lab)).toHaveValue(FIGURE_7);
+  await expect(status(lab)).toHaveText("This table breaks no rule of logs.");
+  await lab.expectPaused();
+  expect(await page.evaluate(() => history.length)).toBe(entries);
+  await expect(page.locator("[data-can-win], [data-safe]")).toHaveCount(0);
+
+  await lab.command("who-can-win").click();
+  await expect(caption(lab)).toHaveText("B, D or E can win.");
+  await expect(page.locator(".logs-votes button").first()).toHaveText(
+    "B can win. Votes: B, C, F and G. Refused by E: later last term. Refused by D: same last term, longer log.",
+  );
+  await lab.command("which-are-safe").click();
+  await lab.faster(4);
+  for (const [answer, result] of [[page.locator('[data-election="B"]'), "B has won"], [lab.entry("E", 11), "Entry 11 of term 7 is lost"]] as const) {
+    await answer.click();
+    await expect(caption(lab)).toContainText(result);
+    await lab.expectPaused();
+    await lab.command("back-to-table").click();
+    await expect(page.locator('[data-can-win="BDE"][data-safe="9"]')).toBeVisible();
+  }
+  await page.locator('[data-election="C"]').press("Enter");
+  await expect(lab.command("back-to-table")).toBeFocused();
+});
+
+test("a bad table keeps its text, and leaves the cluster alone", async ({ lab, page }) => {
+  await page.goto("./#logs/1,1/1,x");
+  await expect(status(lab)).toContainText("Line 2: in place of “x”");
+  await expect(field(lab)).toHaveValue("1,1\n1,x");
+  await field(lab).fill("A: 1 3\nB: 2 3");
+  await expect(status(lab)).toContainText(/cannot occur.*Log Matching/);
+  await expect(page.locator(".logs-row mark")).toHaveText(["1", "3", "2", "3"]);
+  await expect(page.locator('[data-command="who-can-win"]')).toBeDisabled();
+  await expect(lab.nodes()).toHaveCount(5);
+  expect(await findings(lab)).toEqual([]);
+});
+
+test("the address has the table, a reload keeps its run, and Back returns to the earlier one", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1" });
+  await lab.leader();
+  await lab.choose("edit-logs");
+  await expect(field(lab)).toHaveValue(/^A: .*(\n.*){4}$/);
+  const text = "<i>Zoë: 1 1 4\nB: 1 1\nC: -";
+  await field(lab).fill(text);
+  await expect(page).toHaveURL(/#logs\/%3ci%3eZo%c3%ab:1,1,4\/1,1\/-$/);
+  await lab.command("run-from-here").click();
+  const leader = await lab.leader();
+  await lab.pause();
+  await page.reload();
+  await expect(lab.node(leader)).toHaveAttribute("data-role", "leader");
+  await lab.expectPaused();
+  await travel(page, "back");
+  await expect(page.locator("[data-seed]")).toHaveText("2a");
+  await travel(page, "forward");
+  await expect(field(lab)).toHaveValue(text);
+});
+
+test("on a phone the editor leaves the board in sight, and makes way for a proof", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("./#logs");
+  await lab.command("who-can-win").click();
+  await page.locator('[data-election="B"]').click();
+  await expect(field(lab)).toHaveCount(0);
+  await lab.command("back-to-table").click();
+  await expect(field(lab)).toHaveValue(FIGURE_7);
+});

@@ -1,0 +1,5 @@
+//! The editor in which the user types a table of logs.
+
+pub mod state;
+pub mod texts;
+mod view;

@@ -1,0 +1,171 @@
+//! Keeps the typed text in step with the table in the lab.
+
+use crate::browser::{address, saved_runs, window};
+use crate::features::given::texts;
+use crate::features::layout::{Layout, Panel};
+use crate::features::request::{Reply, Request};
+use crate::features::runs::Runs;
+use crate::lab::Lab;
+use crate::lab::command::Command;
+use crate::lab::given::{self, Proof, Question};
+use crate::ui::format::decoded;
+use crate::ui::widgets::focus;
+use raft_sim::given::{FIGURE_7, Table, TableError};
+
+#[derive(Clone, Debug)]
+pub enum Msg {
+    Text(String),
+    Ask(Question),
+    Prove(Proof),
+    Run,
+    Command(Command),
+}
+
+/// Why the lab does not show what the user has asked for.
+#[derive(Debug)]
+pub(super) enum Problem {
+    Text(TableError),
+    Cluster(TableError),
+}
+
+#[derive(Debug, Default)]
+pub struct Editor {
+    pub(super) text: String,
+    pub(super) problem: Option<Problem>,
+    /// The lab's table when the editor last looked. Another one replaces the text.
+    known: Option<Table>,
+    was_at_table: bool,
+    /// `true` if a key has pressed an answer on the board, which vanishes with the focus.
+    pub wants_focus: bool,
+}
+
+impl Editor {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
+        match msg {
+            Msg::Text(text) => {
+                self.show(Table::parse(&text).map_err(Problem::Text), lab, runs);
+                self.text = text;
+                return Reply::RENDER;
+            }
+            Msg::Ask(question) => given::ask(lab, question),
+            Msg::Prove(proof) => given::prove(lab, proof),
+            Msg::Run => {
+                given::back_to_table(lab);
+                lab.play(true);
+            }
+            Msg::Command(command) => return Request::Command(command).into(),
+        }
+        Request::RunChanged.into()
+    }
+
+    /// Opens the logs of the cluster in sight, or an example if it has no entries yet.
+    pub fn edit(&mut self, lab: &mut Lab, runs: &mut Runs) -> Reply {
+        let table = match (given::origin(lab), Table::of(lab.cluster())) {
+            (Some(table), _) if given::is_at_table(lab) => Ok(table.clone()),
+            (_, Ok(table)) if table.rows().iter().all(|row| row.terms.is_empty()) => Table::parse(FIGURE_7),
+            (_, table) => table,
+        };
+        if lab.director.is_in_lesson() {
+            address::set_fragment(Some("logs"));
+        }
+        runs.settle(lab);
+        self.show(table.map_err(Problem::Cluster), lab, runs);
+        reveal()
+    }
+
+    /// Opens `logs` or `logs/TABLE`.
+    pub fn open_address(&mut self, fragment: &str, lab: &mut Lab, runs: &mut Runs) -> Reply {
+        let is_reload = runs.starting && saved_runs::is_reload();
+        let rows = decoded(fragment.strip_prefix("logs/").unwrap_or_default());
+        if runs.starting || !rows.is_empty() {
+            runs.settle(lab);
+        }
+        if rows.is_empty() {
+            return self.edit(lab, runs);
+        }
+        let table = Table::from_address(&rows);
+        match &table {
+            // The restored run began with this table, and may have gone on.
+            Ok(table) if is_reload && given::origin(lab) == Some(table) => return Reply::RENDER,
+            // An embedded page has no editor.
+            Err(error) if runs.autoplay.is_some() => lab.show_error(texts::bad_text(error)),
+            _ => self.text = rows.replace('/', "\n"),
+        }
+        self.show(table.map_err(Problem::Text), lab, runs);
+        if let Some(autoplay) = runs.autoplay {
+            lab.play(autoplay);
+        }
+        reveal()
+    }
+
+    fn show(&mut self, table: Result<Table, Problem>, lab: &mut Lab, runs: &mut Runs) {
+        if let Ok(table) = &table {
+            let is_new_run = !given::is_draft(lab);
+            if is_new_run {
+                runs.before_new_run(lab);
+            }
+            given::open(lab, table);
+            if is_new_run {
+                runs.after_new_run(lab);
+            }
+            address::set_fragment(Some(&fragment(table)));
+            runs.unlink(lab);
+            runs.autosave.changed(lab);
+            self.text = table.to_string();
+        }
+        self.problem = table.err();
+        self.known = given::origin(lab).cloned();
+    }
+
+    /// Must be called after each rendering.
+    pub fn pass_focus(&mut self) {
+        if std::mem::take(&mut self.wants_focus)
+            && let Some(document) = window().document()
+            && let Ok(Some(button)) = document.query_selector("[data-command=back-to-table]")
+        {
+            focus(&button);
+        }
+    }
+
+    /// Follows what other controls have done to the run.
+    pub fn follow(&mut self, lab: &Lab, layout: &mut Layout) {
+        let (table, is_at_table) = (given::origin(lab), given::is_at_table(lab));
+        if layout.home_tab != Panel::Task {
+            layout.home_tab = if table.is_some() { Panel::Logs } else { Panel::Feed };
+        }
+        let has_left = std::mem::replace(&mut self.was_at_table, is_at_table) && !is_at_table;
+        // On a phone, the editor covers the network.
+        let mut closes = has_left && layout.compact || lab.director.is_in_lesson();
+        if self.known.as_ref() != table {
+            self.known = table.cloned();
+            self.text = table.map(Table::to_string).unwrap_or_default();
+            self.problem = None;
+            closes |= table.is_none();
+            if is_at_table {
+                layout.show(Panel::Logs);
+            }
+            if address::names_logs(&address::fragment()) {
+                address::without_history_entry(|| address::set_fragment(table.map(fragment).as_deref()));
+            }
+        }
+        if closes && layout.shows(Panel::Logs) {
+            layout.close_panel();
+        }
+    }
+}
+
+fn reveal() -> Reply {
+    Reply::from(Request::ShowAll).and(Request::Show(Panel::Logs))
+}
+
+fn fragment(table: &Table) -> String {
+    let mut fragment = "logs/".to_owned();
+    for byte in table.address().bytes() {
+        if byte.is_ascii_alphanumeric() || b",/:-".contains(&byte) {
+            fragment.push(byte.into());
+        } else {
+            fragment += &format!("%{byte:02x}");
+        }
+    }
+    fragment
+}

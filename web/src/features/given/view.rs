@@ -1,0 +1,99 @@
+//! The panel with the table's text.
+
+use crate::features::given::state::{Editor, Msg, Problem};
+use crate::features::given::texts;
+use crate::i18n::Text;
+use crate::lab::Lab;
+use crate::lab::command::Command;
+use crate::lab::given::texts::{verdict, votes};
+use crate::lab::given::{self, Proof, Question};
+use raft_sim::given::TableError;
+use raft_sim::{NodeId, node_name};
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+impl Editor {
+    pub fn view(&self, lab: &Lab, send: &Callback<Msg>) -> Html {
+        let table = given::origin(lab).filter(|_| self.problem.is_none());
+        let on = |msg: Msg| send.reform(move |_: MouseEvent| msg.clone());
+        let button = |name: &'static str, class: &'static str, label: Text, msg: Msg| {
+            let disabled = table.is_none() && matches!(msg, Msg::Ask(_) | Msg::Run);
+            html! { <button type="button" {class} data-command={name} {disabled} onclick={on(msg)}>{ label }</button> }
+        };
+        let command =
+            |command: Command, class| button(command.name(), class, command.label(), Msg::Command(command));
+        let has_left = given::origin(lab).is_some() && !given::is_at_table(lab);
+        // One button takes the place of the other, so the focus stays.
+        let (main, edit) = if has_left {
+            (
+                command(Command::BackToTable, "button strong"),
+                command(Command::EditLogs, "button"),
+            )
+        } else {
+            (
+                button("run-from-here", "button strong", texts::RUN_FROM_HERE, Msg::Run),
+                Html::default(),
+            )
+        };
+        let examples = texts::EXAMPLES
+            .map(|(label, text)| button("logs-example", "button", label, Msg::Text(text.to_owned())));
+        let (status, cells) = match &self.problem {
+            Some(Problem::Text(error)) => (texts::bad_text(error), marked_rows(error)),
+            Some(Problem::Cluster(error)) => (texts::bad_cluster(error), Html::default()),
+            None => (texts::BREAKS_NO_RULE.into(), Html::default()),
+        };
+        let elections = given::candidates(lab).iter().filter_map(|one| {
+            let verdict = verdict(table?, one);
+            Some(html! {
+                <button type="button" class="button" data-command="watch-election" onclick={on(Msg::Prove(Proof::Election(one.node)))}>
+                    <b>{ verdict + " " }</b>{ votes(one) }
+                </button>
+            })
+        });
+        let oninput = send.reform(|event: InputEvent| {
+            Msg::Text(event.target_unchecked_into::<HtmlTextAreaElement>().value())
+        });
+        let invalid = matches!(self.problem, Some(Problem::Text(_))).then_some("true");
+        html! {
+            <div class="logs-editor">
+                <textarea class="field" data-field="logs" data-logs="" value={self.text.clone()} {oninput} wrap="off" spellcheck="false"
+                          autocapitalize="off" autocorrect="off" aria-label={texts::LOGS} aria-invalid={invalid} aria-describedby="logs-status logs-format" />
+                <div class="logs-buttons">
+                    <div role="group" aria-label={texts::EXAMPLES_NAME}>{ for examples }</div>
+                    { button("who-can-win", "button", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
+                    { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
+                    { main }
+                </div>
+                <div class="logs-status">
+                    <p id="logs-status" role="status" class={self.problem.is_some().then_some("fault")}>{ status }</p>
+                    { cells }
+                    { edit }
+                </div>
+                <div class="logs-votes">{ for elections }</div>
+                <p id="logs-format" class="quiet">{ texts::FORMAT }</p>
+            </div>
+        }
+    }
+}
+
+/// Shows the rows that break a rule. The board cannot, because no cluster has them.
+fn marked_rows(error: &TableError) -> Html {
+    let rows = error.rows().iter().enumerate().zip(1..);
+    rows.filter(|((at, _), _)| error.cells().iter().any(|(row, _)| row == at))
+        .map(|((at, row), node)| {
+            let label = row
+                .label
+                .clone()
+                .unwrap_or_else(|| node_name(NodeId(node)).to_string());
+            let cells = row.terms.iter().enumerate().map(|(column, term)| {
+                let tag = if error.cells().contains(&(at, column)) {
+                    "mark"
+                } else {
+                    "span"
+                };
+                html! { <@{tag}>{ term.to_string() }</@> }
+            });
+            html! { <p class="logs-row"><b>{ label }</b>{ for cells }</p> }
+        })
+        .collect()
+}
