@@ -22,9 +22,11 @@ const press = (lab: Lab, name: string) => click(lab.page.getByRole("button", { n
 const disc = (lab: Lab, node: string) => lab.node(node).locator("[data-disc]");
 const nodesIn = (text: string) => text.match(/\b[A-F]\b/g) ?? [];
 
-async function clickLink(lab: Lab, text: string, button?: "right"): Promise<void> {
+async function clickLink(lab: Lab, text: string, button: "left" | "right" = "left"): Promise<void> {
   await think();
-  await lab.clickLink(nodesIn(text).sort().join("-"), button);
+  // A person aims at the middle, whatever lies there.
+  const box = (await lab.link(nodesIn(text).sort().join("-")).locator(".hit").first().boundingBox())!;
+  await lab.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2, { button });
 }
 
 async function runUntil(lab: Lab, words: string): Promise<void> {
@@ -50,6 +52,7 @@ async function follow(lab: Lab, sentence: string): Promise<void> {
       await click(lab.actions().getByText(inMenu));
     }
   if (awaited) await runUntil(lab, awaited.replace("it is solved", "Solved"));
+  if (awaited === "B cannot commit entry 2") await expect(lab.page.locator(".board .count")).toContainText("entry 3: B knows of");
   if (button) for (let left = thrice ? 3 : 1; left > 0; left--) await press(lab, button);
   if (latency) await think().then(() => dragSlider(lab.command("latency"), Number(latency)));
   if (membership) for (const node of nodesIn(sentence)) await click(lab.page.locator(`[data-member-of="${node}"] label`, { hasText: membership }));
@@ -70,7 +73,9 @@ for (const name of NAMES)
     while (await lab.command("course-hint").isVisible()) await press(lab, "Hint");
     for (const hint of await page.locator(".task-steps li").allInnerTexts())
       for (const sentence of hint.replaceAll("\u00a0", " ").split(/\. ?/)) await follow(lab, sentence);
-    await expect(page.locator(".course-solved")).toContainText("the best result");
+    await expect(page.locator(".course-solved")).toContainText(name === "split-vote" ? "Moves: 3, best: 2" : "the best result");
+    await expect(page.locator(".stage-host")).not.toContainText(/snapshot\s\d+%/);
+    await page.screenshot({ path: `results/screens/solved-${name}.png` });
     await lab.command("course-challenges").click();
     await expect(page.locator(`[data-begin="${name}"] [data-best]`)).toBeVisible();
   });

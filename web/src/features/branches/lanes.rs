@@ -71,6 +71,10 @@ pub struct Lane {
 /// Returns the branches as lanes of the timeline. `position` converts an instant to a position on it.
 pub fn lanes_of(lab: &Lab, position: impl Fn(Instant) -> f64) -> LanesView {
     let compare = lab.history.compared();
+    // Each attempt at a challenge is a branch, and their lanes would shrink the stage.
+    if lab.director.is_in_challenge() && compare.is_none() {
+        return LanesView::default();
+    }
     let difference = compare.and_then(|compare| compare.first.found());
     let beside = compare.map(|compare| compare.other);
     LanesView::of(

@@ -10,7 +10,7 @@ use crate::lab::command::Command;
 use crate::lab::director::lesson::{CHALLENGES, LessonPosition, OpenLesson};
 use crate::ui::icons::Icon;
 use crate::ui::keys::target;
-use raft_lessons::Verdict;
+use raft_lessons::{Kind, Verdict};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -76,8 +76,9 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Opti
     } else {
         ("course-show", tour_texts::SHOW_ME, Press::Show)
     };
+    let prefers_links = challenge.allowed.contains(&Kind::Cut) && !challenge.allowed.contains(&Kind::Message);
     Some(html! {
-        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state}>
+        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state} data-prefers-links={prefers_links.then_some("")}>
             <p class={classes!("course-news", is_won.then_some("course-solved"))} data-standing="" aria-live="polite">
                 if is_won { { Icon::Tick.html() } }
                 { says }

@@ -29,6 +29,7 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
     let is_playing = !is_solved && !game.is_demo;
     let allowed = challenge.allowed.iter().map(|kind| match kind {
         Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), texts::CUT_COST_NOTE),
+        Kind::Dials => format!("{} ({})", lab_texts::kind(*kind), texts::DIALS_NOTE),
         _ => lab_texts::kind(*kind).to_owned(),
     });
     let items: Vec<Html> = if is_playing {
@@ -41,11 +42,11 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
     } else {
         moves(referee, run)
             .iter()
-            .map(|made| name_of(made).into())
+            .map(|made| texts::with_cost(name_of(made), challenge.cost(&made.action)).into())
             .collect()
     };
     html! {
-        <div class="task">
+        <div class="task" data-lists-moves={(!is_playing).then_some("")}>
             <p class="course-caption" data-caption="" aria-live="polite">
                 if learned.is_none() { <b>{ challenge.title.plain(language()) }{ ": " }</b> }
                 { rich_text(learned.unwrap_or(&challenge.task), onpress) }
@@ -55,6 +56,9 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
                 if is_playing { { texts::rules(&allowed.collect::<Vec<_>>().join(", ")) } }
             </p>
             <Steps {items} follows_end={!is_solved} />
+            if is_playing && game.hints > 0 && run.place() > referee.begins() {
+                <p class="quiet">{ texts::HINTS_NOTE }</p>
+            }
             <div class="task-buttons">
                 if is_playing && !page.embedded && challenge.allowed.contains(&Kind::Members) {
                     { for MEMBER_COMMANDS.map(|command| html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }) }
@@ -76,7 +80,7 @@ struct StepsProps {
     follows_end: bool,
 }
 
-/// The numbered hints or moves.
+/// The hints or the moves.
 #[component]
 fn Steps(props: &StepsProps) -> Html {
     let list = use_node_ref();
@@ -87,7 +91,8 @@ fn Steps(props: &StepsProps) -> Html {
             && let Ok(Some(panel)) = list.closest(".scroll")
         {
             let below = list
-                .next_element_sibling()
+                .parent_element()
+                .and_then(|task| task.last_element_child())
                 .map_or(0, |buttons| buttons.client_height());
             let end = panel.scroll_height() - panel.client_height() - below;
             panel.set_scroll_top(if *followed == 0 { 0 } else { end });

@@ -28,9 +28,23 @@ pub const SHOWN: Text = Text::new(
     "Das war die Lösung. Versuche es jetzt selbst.",
 );
 pub const CUT_COST_NOTE: Text = Text::new(
-    "each link counts as one move",
-    "jede Verbindung zählt als ein Zug",
+    "each link that you cut is one move, healing is free",
+    "jede getrennte Verbindung ist ein Zug, Verbinden kostet nichts",
 );
+pub const DIALS_NOTE: Text = Text::new("in Settings", "in den Einstellungen");
+pub const HINTS_NOTE: Text = Text::new(
+    "The hints assume a fresh start. If you played differently, press Try again.",
+    "Die Tipps gelten vom Start an. Hast du anders gespielt, drücke Noch einmal.",
+);
+
+/// Names a move, with its cost unless that is one.
+pub fn with_cost(name: String, cost: u32) -> String {
+    match cost {
+        0 => say!("{name} (free)", "{name} (kostet nichts)"),
+        1 => name,
+        _ => say!("{name} ({cost} moves)", "{name} ({cost} Züge)"),
+    }
+}
 
 pub fn rules(allowed: &str) -> String {
     say!(

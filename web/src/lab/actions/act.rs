@@ -31,8 +31,8 @@ impl Lab {
                     .credit_user(self.history.run.cluster().journal().get(event));
                 self.narration.notice = None;
                 self.fork(before, at);
-                challenge::note_move(self, place);
                 self.check_lesson_progress();
+                challenge::note_move(self, place);
                 true
             }
             Err(error) => {

@@ -45,6 +45,18 @@ impl Game {
         (place == run.place() && fingerprint == run.cluster().fingerprint()).then_some(pause)
     }
 
+    /// Returns `true` if the run is on its way to a pause.
+    pub(super) fn has_pause_ahead(&self, run: &Run) -> bool {
+        self.pause(run).is_some_and(|pause| !is_reached(&pause, run))
+    }
+
+    /// Returns `true` if the challenge is won, and time must run on to show the result.
+    fn plan_ending(&mut self, referee: &Referee, run: &Run) -> bool {
+        self.hold = Micros::ZERO;
+        self.pause = Pause::ending(referee, run).map(|end| (end, run.place(), run.cluster().fingerprint()));
+        self.pause.is_some()
+    }
+
     fn add_undo_point(&mut self, place: Place, at: Instant) {
         self.undo_points.retain(|(earlier, _)| *earlier < place);
         self.undo_points.push((place, at));
@@ -93,10 +105,17 @@ impl Game {
         }
         self.pause = Some((pause, run.place(), run.cluster().fingerprint()));
         let has_arrived = is_reached(&pause, run);
+        // The win stands during the ending, even while the cluster has no leader.
+        if matches!(referee.verdict(), Verdict::Solved { .. }) {
+            return !has_arrived;
+        }
         if has_arrived && self.is_demo {
             self.hold = Micros(READING_MICROS / u64::from(referee.challenge().slowness.max(1)));
         }
-        !self.judge(referee, run) && (self.is_demo || !has_arrived)
+        if self.judge(referee, run) {
+            return self.plan_ending(referee, run);
+        }
+        self.is_demo || !has_arrived
     }
 
     pub(super) fn refusal(&self, referee: &Referee, run: &Run, action: &Action) -> Option<String> {
@@ -143,11 +162,11 @@ pub fn name_of(made: &Stamped) -> String {
     sentence(&acted(&made.action, language()).title())
 }
 
-/// Must be called after the user has acted at the place `before`.
+/// Must be called after the user has acted at the place `before`, and the move has been judged.
 pub(in crate::lab) fn note_move(lab: &mut Lab, before: Place) {
-    if let Some(OpenLesson::Challenge { game, .. }) = &mut lab.director.lesson {
+    if let Some(OpenLesson::Challenge { referee, game, .. }) = &mut lab.director.lesson {
         game.add_undo_point(before, lab.history.run.cluster().now());
-        lab.playback.playing = false;
+        lab.playback.playing = game.plan_ending(referee, &lab.history.run);
     }
 }
 

@@ -16,8 +16,8 @@ pub const CLIENT_ANSWERED: Text = Text::new(
     "Verloren: Der Client hat seine Antwort und fragt nicht noch einmal.",
 );
 pub const NO_NEWS: Text = Text::new(
-    "Time has passed, with no new leader and no answer. Your move.",
-    "Zeit ist vergangen, ohne neuen Leader und ohne Antwort. Du bist am Zug.",
+    "Time has passed, and nothing decisive has happened. Your move.",
+    "Zeit ist vergangen, und nichts Entscheidendes ist passiert. Du bist am Zug.",
 );
 pub const SOLUTION_IS_WATCH_ONLY: Text = Text::new(
     "This is the solution. To make your own moves, press Try again.",

@@ -3,11 +3,13 @@
 use raft_lessons::{Challenge, Condition, ConditionPart, Kind, NodeNames, Referee, Verdict};
 use raft_sim::raft::Event;
 use raft_sim::story::describe;
-use raft_sim::{Cluster, EventId, EventKind, Instant, Micros, Observed, Place, Role, Run};
+use raft_sim::{Cluster, EventId, EventKind, Instant, Micros, Observed, Place, Role, Run, Running};
 
 /// How long time runs if nothing matters: several election timeouts.
 const LOOKAHEAD: Micros = Micros::from_millis(2_500);
 const LOOKAHEAD_EVENTS_MAX: u64 = 2_000;
+/// How long time may run on after a win.
+const ENDING_MAX: Micros = Micros::from_millis(1_000);
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pause {
@@ -51,6 +53,40 @@ impl Pause {
             event,
         }
     }
+
+    /// A goal can be reached before an old leader has heard of it. Finds the point at which that leader has
+    /// stepped down and the goal holds again. `None` if there is no such leader, or if it stays.
+    pub(super) fn ending(referee: &Referee, run: &Run) -> Option<Self> {
+        if !matches!(referee.verdict(), Verdict::Solved { .. }) || !has_outdated_leader(run.cluster()) {
+            return None;
+        }
+        let (mut referee, mut run) = (referee.clone(), run.clone());
+        let horizon = run.cluster().now().plus(ENDING_MAX);
+        let last = run.place().events + LOOKAHEAD_EVENTS_MAX;
+        while run.place().events < last && run.next_at()? <= horizon && run.step_event() {
+            if !has_outdated_leader(run.cluster()) && matches!(referee.look(&run), Verdict::Solved { .. }) {
+                return Some(Self {
+                    place: run.place(),
+                    at: run.cluster().now(),
+                    event: None,
+                });
+            }
+        }
+        None
+    }
+}
+
+/// Returns `true` if a leader is in an older term than another node, or is no longer a voter.
+fn has_outdated_leader(cluster: &Cluster) -> bool {
+    let nodes = || {
+        let all = cluster.node_ids().filter_map(|node| cluster.node(node));
+        all.filter(|node| node.running == Running::Running)
+    };
+    nodes().any(|node| {
+        node.status.role == Role::Leader
+            && (!node.status.configuration.is_voter(node.id)
+                || nodes().any(|other| other.status.term > node.status.term))
+    })
 }
 
 const fn matters(what: &EventKind) -> bool {
