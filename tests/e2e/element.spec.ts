@@ -361,6 +361,21 @@ test("links to a lesson and to the tour open their step", long, async ({ page })
   await expect(first.locator(".back")).toBeHidden();
 });
 
+test("cluster starts from the logs of an address or a lesson, and names the fault of a bad table", long, async ({ page }) => {
+  await open(page, "article.html");
+  await withAttribute(page, "autoplay", "0");
+  const first = await withAttribute(page, "run", "https://example.net/#logs/my%20node:1,1,4/1,1/-");
+  const entries = first.locator("[data-log] [data-index]");
+  await expect(first.locator("[data-node]")).toHaveCount(3);
+  await expect(entries).toHaveCount(5);
+  await withAttribute(page, "lesson", "#tour/figure-7/kept");
+  await expect(entries).toHaveCount(64);
+  await first.locator(".back").click();
+  await expect(first.locator("[data-node=B]")).toHaveAttribute("data-role", "leader");
+  await withAttribute(page, "run", "#logs/1/2,1");
+  await expect(first.locator(".says")).toContainText("Line 2: the term falls");
+});
+
 test("client keeps writing with the attribute, until a script ends that", long, async ({ page }) => {
   await open(page, "article.html");
   const first = await withAttribute(page, "writing", "1");

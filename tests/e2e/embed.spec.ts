@@ -444,3 +444,15 @@ test("embed code that is copied in a chapter names its step", long, async ({ lab
   await lab.share("copy-embed");
   await expect(page.locator('[data-field="link"]')).toHaveValue(/\?embed=1#tour\/leader\/votes"/);
 });
+
+test("frame shows given logs without the editor, and names the fault of a bad table", async ({ lab, page }) => {
+  await alone(lab, "#logs/1,1,4/1,1,stopped/-");
+  await expect(lab.nodes()).toHaveCount(3);
+  await expect(page.locator("[data-log] [data-index]")).toHaveCount(5);
+  await expect(app(lab)).toHaveAttribute("data-playing", "false");
+  await expect(page.locator("textarea")).toHaveCount(0);
+  await alone(lab, "autoplay=1&speed=1#logs/1,1,4/1,1,stopped/-");
+  await expect(lab.node("A")).toHaveAttribute("data-role", "leader");
+  await alone(lab, "#logs/1/2,1");
+  await expect(page.locator("[data-notice]")).toContainText("Line 2: the term falls");
+});

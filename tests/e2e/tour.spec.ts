@@ -361,9 +361,10 @@ test("the explanation of a word does not cover the caption", async ({ lab, page 
   }
 });
 
-// Split into parts that can run in parallel. The core ends after the second.
-for (let first = 0; first < CHAPTERS.length; first += 4) {
-  const part = CHAPTERS.slice(first, first + 4);
+// Split into parts that can run in parallel. The core ends after the second. Figure 7 stands alone, and has its own test.
+const CHAINED = CHAPTERS.filter(({ chapter }) => chapter !== "figure-7");
+for (let first = 0; first < CHAINED.length; first += 4) {
+  const part = CHAINED.slice(first, first + 4);
   test(`chapters ${first + 1} to ${first + part.length} can be completed`, long, async ({ lab, page }) => {
     test.setTimeout(120_000);
     await at(lab, `tour/${part[0]?.chapter}`);
@@ -380,10 +381,31 @@ for (let first = 0; first < CHAPTERS.length; first += 4) {
       await settle(page);
     }
     expect([...seen]).toEqual(part.flatMap(({ stops }) => stops));
-    await expect(recap).toHaveCount([8, CHAPTERS.length].includes(first + part.length) ? 1 : 0);
+    await expect(recap).toHaveCount([8, CHAINED.length].includes(first + part.length) ? 1 : 0);
     await expect(page.locator("[data-notice]")).toHaveCount(0);
   });
 }
+
+test("the chapter on repair leads to figure 7, which returns to its logs and ends in the editor", async ({ lab, page }) => {
+  await at(lab, "tour/repair/match-index");
+  await page.locator('.course [data-chapter="figure-7"]').press("Enter");
+  await expect(course(lab)).toHaveAttribute("data-tour", "figure-7");
+  const entry12 = page.locator('[data-log] [data-index="12"]');
+  for (const [stop, copies] of Object.entries({ long: 1, "last-term": 1, short: 1, deleted: 0, kept: 1, safe: 1 })) {
+    await lab.nextStop();
+    await expect(course(lab)).toHaveAttribute("data-stop", stop);
+    await expect(entry12).toHaveCount(copies);
+  }
+  await lab.command("course-back").click();
+  await lab.command("course-back").click();
+  await expect(lab.node("B")).toHaveAttribute("data-role", "leader");
+  await loadAfresh(page, "./#tour/figure-7/safe");
+  await lab.command("course-continue").click();
+  await expect(page.locator("textarea[data-logs]")).toHaveValue(/^A: 1 1 1 4 4 5 5 6 6 6 stopped\n/);
+  await expect(course(lab)).toHaveCount(0);
+  await page.goBack();
+  await expect(course(lab)).toHaveAttribute("data-stop", "safe");
+});
 
 test("the core tour ends with a recap that leads to the extras, Break Raft, the challenges and the lab", async ({ lab, page }) => {
   await at(lab, "tour/figure-8/safe");
@@ -426,7 +448,7 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   const notice = page.locator("[data-notice]");
   await at(lab, "challenge/two-leaders");
   await expect(page.locator("[data-standing]")).toContainText("press Run");
-  await expect(page.locator(".task")).toContainText("each link counts as one move");
+  await expect(page.locator(".task")).toContainText("each link that you cut is one move");
   await expect(page.locator('[data-form="submit"]')).toHaveCount(0);
   await lab.node("A").click();
   await expect(lab.command("stop")).toHaveAttribute("title", "Not part of this challenge. Allowed: cut and heal links.");
@@ -503,6 +525,7 @@ test("the glossary answers common questions of learners, each at an address", as
     await loadAfresh(page, `./#glossary/${word}`);
     const marked = page.locator('[data-dialog="glossary"] [aria-current="true"]');
     await expect(marked).toContainText(answer);
+    await expect(page.locator('[data-dialog="glossary"] [data-command="close"]')).toBeInViewport({ ratio: 1 });
     await expect(marked).toBeInViewport({ ratio: 0.9 });
   }
   expect(await findings(lab)).toEqual([]);

@@ -14,7 +14,7 @@ export interface Options {
   seed?: string;
   /** The client of a new run keeps writing. */
   writing?: boolean;
-  /** A link to a run, a lesson or a step of the tour, its part after the `#`, or the content of a saved recording. */
+  /** A link to a run, given logs, a lesson or a step of the tour, its part after the `#`, or the content of a saved recording. */
   run?: string;
   scene?: Scene;
   /** The text of a lesson file. */

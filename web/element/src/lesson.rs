@@ -159,9 +159,8 @@ pub(crate) fn begin(text: &str, stop: Option<&str>, lab: &mut Lab) -> Result<(),
     Ok(())
 }
 
-/// Begins the lesson that a link names: `#tour/CHAPTER/STEP` or `#lesson=...`. Returns `None` for any other text.
-pub(crate) fn follow(link: &str, lab: &mut Lab) -> Option<Result<(), String>> {
-    let fragment = link.split_once('#').map_or(link, |(_, fragment)| fragment).trim();
+/// Begins the lesson that a fragment names: `tour/CHAPTER/STEP` or `lesson=...`. Returns `None` for any other text.
+pub(crate) fn follow(fragment: &str, lab: &mut Lab) -> Option<Result<(), String>> {
     if fragment.starts_with("lesson=") {
         let link = LessonLink::from_fragment(fragment).map_err(|error| error.to_string());
         return Some(link.and_then(|link| begin(&link.text, link.stop.as_deref(), lab)));

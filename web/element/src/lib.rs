@@ -18,9 +18,9 @@ use raft_sim::{
 };
 use raftarium_web::features::embed::lesson::is_hands_on;
 use raftarium_web::features::runs::start::parse_seed;
-use raftarium_web::i18n::{Language, set_language};
+use raftarium_web::i18n::{self, Language, set_language};
 use raftarium_web::lab::playback::clock::Speed;
-use raftarium_web::lab::{Lab, Recipient, Selection, client};
+use raftarium_web::lab::{Lab, Recipient, Selection, client, given};
 use raftarium_web::stage::Stage;
 use raftarium_web::stage::layout::Insets;
 use raftarium_web::stage::pointer::{Target, hit_test};
@@ -108,11 +108,18 @@ impl Cluster {
 
     /// Opens a run from a link, from the part of a link after the `#`, or from a saved recording. The run is
     /// paused at the event in the link, or at its start if there is no event. A link to a lesson or to a step of
-    /// the tour begins that lesson.
+    /// the tour begins that lesson, and `#logs/1,1,4/1,1/-` starts from these logs.
     pub fn open(&mut self, recording: &str) -> Result<(), JsError> {
+        let fragment = recording
+            .split_once('#')
+            .map_or(recording, |(_, fragment)| fragment)
+            .trim();
         let (recording, event) = if recording.trim_start().starts_with('{') {
             (Recording::from_json(recording).map_err(error)?, None)
-        } else if let Some(begun) = lesson::follow(recording, &mut self.lab) {
+        } else if let Some(table) = given::from_fragment(fragment) {
+            let table = table.map_err(|why| error(why.sentence(i18n::language())))?;
+            (table.start().recording(), None)
+        } else if let Some(begun) = lesson::follow(fragment, &mut self.lab) {
             self.begin_again();
             return begun.map_err(error);
         } else {
@@ -462,7 +469,7 @@ impl Cluster {
                 self.lab.follow();
                 Ok(())
             }
-            Target::Background | Target::Selection(_) => Ok(()),
+            Target::Background | Target::Selection(_) | Target::Proof(_) => Ok(()),
         }
     }
 }

@@ -68,6 +68,10 @@ pub(crate) fn chapter_view(
                 <p class="course-caption" data-caption="">{ rich_text(stop.says(done), onpress) }</p>
                 { for stop.exercise.as_ref().map(|exercise| exercise_view(exercise, at, buttons.tools, onpress)) }
                 { for stop.predict.as_ref().map(|predict| question_view(predict, at, onpress)) }
+                if number.is_some() && guide.is_last() && guide.chapter().name == "repair" {
+                    <button type="button" class="button course-extra" data-chapter="figure-7"
+                            onclick={onpress.reform(|_: MouseEvent| Press::Chapter(tour::FIGURE_7, 0))}>{ words::TO_FIGURE_7 }</button>
+                }
                 { for at.focus.loops.iter().map(|group| {
                     let members: Vec<String> = group.members.iter().map(|node| letter(*node).to_string()).collect();
                     html! { <p class="unseen">{ format!("{}: {}", group.text, members.join(", ")) }</p> }
@@ -108,6 +112,7 @@ fn main_button(guide: &Guide, number: Option<usize>, at: &LessonPosition, onpres
             let label = match (guide.is_last(), follows) {
                 (false, _) => words::CONTINUE,
                 (true, true) => words::NEXT_CHAPTER,
+                (true, false) if number == Some(tour::FIGURE_7) => words::EDIT_LOGS,
                 (true, false) => words::FINISH,
             };
             ("course-continue", label, "strong", Press::Continue)

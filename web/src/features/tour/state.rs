@@ -176,6 +176,12 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
     match press {
         Press::Continue => {
             if lab.go_on() {
+                if chapter_number(lab) == Some(tour::FIGURE_7) {
+                    let fragment = format!("logs/{}", lab.cluster().given()?.address());
+                    runs.go_home(lab);
+                    address::set_fragment(Some(&fragment));
+                    return Some(Request::FollowAddress);
+                }
                 return handle(after_chapter(lab), lab, runs);
             }
         }

@@ -11,6 +11,11 @@ pub const CONTINUE: Text = Text::new("Continue", "Weiter");
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");
 pub const FINISH: Text = Text::new("Finish", "Fertig");
+pub const EDIT_LOGS: Text = Text::new("Edit the logs", "Logs bearbeiten");
+pub const TO_FIGURE_7: Text = Text::new(
+    "Extra: the seven logs of figure 7",
+    "Extra: die sieben Logs aus Abbildung 7",
+);
 pub const BACK: Text = Text::new("Back", "Zurück");
 pub const REPLAY: Text = Text::new("Replay this step", "Diesen Schritt wiederholen");
 pub const NEW_CLUSTER: Text = Text::new("A new cluster", "Ein neuer Cluster");
@@ -29,8 +34,8 @@ pub const CHAPTERS_HELP: Text = Text::new(
 );
 pub const EXTRAS: Text = Text::same("Extras");
 pub const EXTRAS_HELP: Text = Text::new(
-    "Disks, pre-vote, members, snapshots, reads and sessions, in any order.",
-    "Platten, Vorabstimmung, Mitglieder, Snapshots, Lesen und Sitzungen, in beliebiger Folge.",
+    "Disks, pre-vote, members, snapshots, reads, sessions and figure 7, in any order.",
+    "Platten, Vorabstimmung, Mitglieder, Snapshots, Lesen, Sitzungen und Abbildung 7, in beliebiger Folge.",
 );
 pub const NOT_LOADED: Text = Text::new(
     "The tour could not be loaded. Check your connection and try again.",

@@ -266,8 +266,9 @@ impl Lab {
                 }
             }
             // After the challenge is solved, the run may continue as far as the user wants.
-            Some(OpenLesson::Challenge { referee, .. })
-                if matches!(referee.verdict(), Verdict::Solved { .. }) =>
+            Some(OpenLesson::Challenge { referee, game, .. })
+                if matches!(referee.verdict(), Verdict::Solved { .. })
+                    && !game.has_pause_ahead(&self.history.run) =>
             {
                 return false;
             }
@@ -317,6 +318,9 @@ impl Lab {
                 guide.next(&mut self.history.run)
             }
         };
+        if matches!(result, Ok(true)) && guide.stop().starts_over() {
+            forget_replaced_run(self);
+        }
         match result {
             Ok(next) => self.after_move(next),
             Err(stuck) => self.show_error(stuck.to_string()),
@@ -336,9 +340,12 @@ impl Lab {
         else {
             return;
         };
-        let left = guide.current();
+        let (left, changes_run) = (guide.current(), guide.stop().starts_over());
         guide.previous(&mut self.history.run);
         (*guessed, *is_hint_shown) = (None, false);
+        if changes_run {
+            forget_replaced_run(self);
+        }
         self.after_move(true);
         self.switch_card_run(left);
     }
@@ -437,6 +444,11 @@ impl Lab {
             self.at_stop(slowness);
         }
     }
+}
+
+/// Clears the story and the highlights after the guide has put another run in place.
+fn forget_replaced_run(lab: &mut Lab) {
+    lab.replace(lab.history.run.clone());
 }
 
 pub const fn foul(foul: Foul) -> Text {

@@ -303,3 +303,30 @@ fn run_can_continue_after_a_challenge_is_solved() {
     assert!(lab.now() > solved);
     assert!(matches!(at(&lab).verdict, Some((Verdict::Solved { .. }, _))));
 }
+
+#[test]
+fn step_has_the_same_run_and_story_from_either_side_of_a_new_start() {
+    assert_eq!(tour::find("figure-7", None), Some((tour::FIGURE_7, 0)));
+    let chapter = OpenLesson::chapter(tour::FIGURE_7).unwrap();
+    let linked = |stop| {
+        let mut lab = lab();
+        lab.begin_chapter(chapter.clone(), Some(tour::FIGURE_7), stop);
+        lab
+    };
+    let finish = |lab: &mut Lab| {
+        if at(lab).progress == Progress::Waits {
+            lab.go_on();
+        }
+        lab.follow();
+        (lab.recording(), lab.narration.feed.story().to_vec())
+    };
+    let (mut lab, stops) = (linked(0), 0..chapter.stops.len());
+    for stop in stops.clone() {
+        assert_eq!(finish(&mut lab), finish(&mut linked(stop)), "on to {stop}");
+        lab.go_on();
+    }
+    for stop in stops.rev() {
+        assert_eq!(finish(&mut lab), finish(&mut linked(stop)), "back to {stop}");
+        lab.go_back();
+    }
+}
