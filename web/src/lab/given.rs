@@ -5,7 +5,6 @@ mod tests;
 pub mod texts;
 
 use crate::lab::Lab;
-use crate::lab::command::Command;
 use crate::lab::history::branches::BranchId;
 use crate::lab::story::caption::Caption;
 use crate::ui::format::decoded;
@@ -125,20 +124,22 @@ pub fn open(lab: &mut Lab, table: &Table) {
     if is_draft(lab) {
         lab.history.stop_comparing();
         lab.replace(table.start());
-    } else if lab.start_root_branch(table.start()) {
-        lab.notify(texts::RUN_IS_KEPT, Some(Command::PreviousBranch));
     }
-    lab.play(false);
+    show_plain_run(lab, table);
 }
 
 /// Returns to the table of this run. An untouched proof is dropped, because a click plays it again.
 pub fn back_to_table(lab: &mut Lab) {
-    let Some(table) = origin(lab).cloned() else {
-        return;
-    };
+    if let Some(table) = origin(lab).cloned() {
+        show_plain_run(lab, &table);
+    }
+}
+
+/// Goes to the start of a run that has only this table, in a new branch if there is none.
+fn show_plain_run(lab: &mut Lab, table: &Table) {
     lab.history.stop_comparing();
-    let is_plain = |run: &Run| run.actions().len() == 1 && run.cluster().given() == Some(&table);
-    if !is_plain(lab.run()) {
+    let is_plain = |run: &Run| run.actions().len() == 1 && run.cluster().given() == Some(table);
+    if lab.director.is_in_lesson() || !is_plain(lab.run()) {
         let plain = lab
             .branches()
             .others()

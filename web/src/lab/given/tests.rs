@@ -1,3 +1,5 @@
+//! Tests of tables, answers and proofs in the lab.
+
 use super::*;
 use crate::lab::actions::control::Rule;
 use crate::lab::playback::clock::Speed;
@@ -38,6 +40,8 @@ fn typing_takes_one_branch_and_keeps_the_earlier_run() {
     assert!(!lab.playing() && lab.facts().at_start && answers(&lab).is_none());
     leave(&mut lab);
     assert_eq!((lab.cluster().seed(), lab.now()), (7, Instant(1_000_000)));
+    open(&mut lab, &Table::parse(FIGURE_7).unwrap());
+    assert_eq!(lab.branches().all().len(), 2);
 }
 
 #[test]

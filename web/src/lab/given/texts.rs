@@ -8,10 +8,6 @@ use raft_sim::given::{Candidate, Row, Table};
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{LogId, NodeId, Term, node_name};
 
-pub(super) const RUN_IS_KEPT: Text = Text::new(
-    "Your earlier run is kept.",
-    "Dein bisheriger Lauf bleibt erhalten.",
-);
 pub(super) const STARTS_HERE: Text = Text::new(
     "The cluster starts from these logs.",
     "Der Cluster startet mit diesen Logs.",
