@@ -153,3 +153,54 @@ test("the state column counts the keys that it has no room for", async ({ lab, p
   await expect(page.locator('[data-log="A"] .row-state')).toHaveText([/^temp.*=21$/, "a=1"]);
   await expect(page.locator('[data-log="A"] .row-more')).toHaveText("…");
 });
+
+const FIGURE_7 = ["1114455666", "111445566", "1114", "11144556666", "111445566677", "1114444", "11122233333"];
+
+/** Opens figure 7 with the paper's labels, and asks both questions. */
+async function askAboutFigure7({ page }: Lab): Promise<void> {
+  const rows = FIGURE_7.map((terms, row) => (row ? `(${"abcdef"[row - 1]}):${[...terms]}` : `${[...terms]},stopped`));
+  await page.goto(`./#logs/${rows.join("/")}`);
+  await expect(page.locator(".row-label")).toHaveText([..."abcdef"].map((label) => `(${label})`));
+  await expect(page.locator(".board:is([data-can-win], [data-safe]), [data-election], [data-unsafe]")).toHaveCount(0);
+  for (const question of ["who-can-win", "which-are-safe"]) await page.locator(`[data-command="${question}"]`).click();
+  await expect(page.locator('.board[data-can-win="BDE"][data-safe="9"]')).toBeVisible();
+}
+
+for (const [width, height] of [[390, 844], [1366, 650]] as const)
+  test(`figure 7 is whole, with its labels and answers: ${width} pixels`, async ({ lab, page }) => {
+    await page.setViewportSize({ width, height });
+    await askAboutFigure7(lab);
+    for (const [row, terms] of FIGURE_7.entries()) await expect(page.locator(`[data-log="${"ABCDEFG"[row]}"] [data-index]`)).toHaveText([...terms]);
+    await expect(page.locator(".election")).toContainText(["stopped", "can win: 4", "cannot: 2", "can win: 5", "can win: 6", "cannot: 3", "cannot: 1"]);
+    await expect(page.locator(".board")).toBeInViewport({ ratio: 0.99 });
+    await lab.entry("G", 11).click({ trial: true });
+    expect(await page.locator("[data-log] [data-index]").evaluateAll(textsOutsideCells, SLACK)).toEqual([]);
+    for (const colorScheme of ["light", "dark"] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: `results/screens/figure-7-${width}-${colorScheme}.png`, animations: "disabled" });
+    }
+  });
+
+test("Enter on an unsafe entry plays its loss, and the board marks its copies", async ({ lab, page }) => {
+  await askAboutFigure7(lab);
+  await lab.entry("D", 10).press("Enter");
+  await expect(page.locator(".board [data-followed]")).toHaveCount(3);
+  await expect(page.locator(".board .verdict").first()).toHaveText("entry 10 of term 6: 3 copies");
+});
+
+test("on a phone, no panel covers the board after a click on an unsafe entry", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await askAboutFigure7(lab);
+  await lab.entry("D", 10).click();
+  await expect(page.locator(".followed-column")).toBeVisible();
+  await expect(page.locator(".why")).toHaveCount(0);
+  await lab.entry("G", 1).click({ trial: true });
+});
+
+test("the label of matchIndex keeps clear of its square", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto("./#tour/repair/match-index");
+  const label = page.locator(".board .progress text", { hasText: "matchIndex 5" }).first();
+  const gap = (text: SVGTextElement) => (text.previousElementSibling as SVGPathElement).getBBox().x - text.getBBox().x - text.getBBox().width;
+  await expect.poll(() => label.evaluate(gap)).toBeGreaterThan(2);
+});

@@ -19,6 +19,9 @@ const TEXT_COLOURS: &[(&str, &[&str])] = &[
             "band-3",
             "band-4",
             "band-5",
+            "band-6",
+            "band-7",
+            "band-8",
             "danger-soft",
         ],
     ),
@@ -29,13 +32,18 @@ const TEXT_COLOURS: &[(&str, &[&str])] = &[
     ("accent", &["paper"]),
     (
         "node-ink",
-        &["term-0", "term-1", "term-2", "term-3", "term-4", "term-5"],
+        &[
+            "term-0", "term-1", "term-2", "term-3", "term-4", "term-5", "term-6", "term-7", "term-8",
+        ],
     ),
     ("term-1", &["paper", "band-1"]),
     ("term-2", &["paper", "band-2"]),
     ("term-3", &["paper", "band-3"]),
     ("term-4", &["paper", "band-4"]),
     ("term-5", &["paper", "band-5"]),
+    ("term-6", &["paper", "band-6"]),
+    ("term-7", &["paper", "band-7"]),
+    ("term-8", &["paper", "band-8"]),
     ("stopped-ink", &["stopped"]),
     ("paper", &["ink", "muted"]),
     ("acts-ink", &["acts"]),
@@ -178,8 +186,8 @@ fn successive_terms_differ_without_full_color_vision() {
     for (name, from) in THEMES {
         let theme = theme(from);
         for (vision, matrix) in &VISION_DEFICIENCIES {
-            for term in 1..=5 {
-                let [a, b] = [term, term % 5 + 1].map(|hue| theme[&format!("term-{hue}")]);
+            for term in 1..=8 {
+                let [a, b] = [term, term % 8 + 1].map(|hue| theme[&format!("term-{hue}")]);
                 let apart = distance(a, b, matrix);
                 assert!(
                     apart >= 8.0,

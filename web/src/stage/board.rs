@@ -2,7 +2,9 @@
 //!
 //! The board is computed again only after an event, and then only the parts that differ are drawn.
 
+mod answers;
 pub(crate) mod columns;
+mod deciding;
 mod events;
 pub(crate) mod grid;
 mod lag;
@@ -29,11 +31,11 @@ use crate::stage::texts;
 use crate::stage::{browser_now, hues};
 use crate::ui::geometry::Rect;
 use raft_lessons::Sign;
-use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed};
+use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, given};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
-/// Half the gap between two cells of a row.
+/// Half the gap between two cells of a row, unless they are very narrow.
 const HALF_CELL_GAP: f64 = 2.5;
 /// The height that a row gives to the leader's view of it.
 const PROGRESS_LINE_HEIGHT: f64 = 10.0;
@@ -46,12 +48,15 @@ pub(crate) struct BoardSvg {
     backdrop: Element,
     headings: Element,
     row_layer: Element,
+    elections: Element,
     remarks: Element,
     rows: BTreeMap<NodeId, RowSvg>,
     table: Table,
     notes: Vec<Note>,
     grid: Grid,
     source: LastDrawn<TableCacheKey>,
+    /// The given logs that are drawn. A fingerprint does not cover them.
+    given: Option<given::Table>,
     /// The cell that the Tab key reaches.
     tab_stop: Option<Element>,
     /// When the columns last moved to the left, in milliseconds of wall time.
@@ -73,19 +78,22 @@ impl BoardSvg {
         set(&group, "role", "group");
         set(&group, "aria-label", &texts::LOGS);
         let backdrop = add(&group, "rect", "board-backdrop");
-        let [headings, row_layer, remarks] = ["headings", "", "remarks"].map(|class| add(&group, "g", class));
+        let [headings, row_layer, elections, remarks] =
+            ["headings", "", "", "remarks"].map(|class| add(&group, "g", class));
         set(&headings, "aria-hidden", "true");
         Self {
             group,
             backdrop,
             headings,
             row_layer,
+            elections,
             remarks,
             rows: BTreeMap::new(),
             table: Table::default(),
             notes: Vec::new(),
             grid: Grid::default(),
             source: LastDrawn::nothing(),
+            given: None,
             tab_stop: None,
             last_slide: 0.0,
         }
@@ -152,6 +160,11 @@ impl BoardSvg {
             scene.islands.len(),
             tick,
         );
+        let is_same_question = (&scene.answers, scene.followed) == (&self.table.answers, self.table.followed);
+        if cluster.given() != self.given.as_ref() || !is_same_question {
+            self.given = cluster.given().cloned();
+            self.forget();
+        }
         if !self.source.changes_to(source) {
             return;
         }
@@ -167,16 +180,21 @@ impl BoardSvg {
             _ => None,
         };
         let is_being_read = selected.is_some() || self.is_pointed_at();
+        let term_grid = grid.for_terms(cluster, scene.answers.candidates.is_some());
         let viewport = Viewport {
             slots: grid.slots,
+            term_slots: Some(term_grid.slots),
             selected: selected.map(|(_, index)| index),
             node: match selection {
                 Some(Selection::Node(node)) => Some(node),
                 _ => None,
             },
-            held: is_being_read.then(|| self.table.first()),
+            held: is_being_read.then(|| (self.table.first(), self.table.last())),
         };
         let table = Table::of(cluster, scene, focus, viewport);
+        if table.has_only_terms {
+            grid = term_grid;
+        }
         if table != self.table || grid != self.grid || focus.notes != self.notes {
             self.draw(&table, grid, &focus.notes, is_animated);
             (self.table, self.grid, self.notes) = (table, grid, focus.notes.clone());
@@ -224,6 +242,7 @@ impl BoardSvg {
         let moved = hues::separate(&table.neighbouring_terms())
             || table.shows_progress() != self.table.shows_progress()
             || (&table.hidden, table.hides_match_index) != (&self.table.hidden, self.table.hides_match_index)
+            || (&table.answers, table.followed) != (&self.table.answers, self.table.followed)
             || grid != self.grid
             || table.columns != self.table.columns
             || order(table) != order(&self.table);
@@ -234,6 +253,9 @@ impl BoardSvg {
                 slide.shift(&columns);
             }
             set_rect(&self.backdrop, grid.rows_area(), 0.0);
+            clear(&self.elections);
+            answers::elections(&self.elections, &geometry);
+            answers::publish(&self.group, table);
         }
         let is_gone = |node: &NodeId| table.rows.iter().all(|row| row.head.node != *node);
         for (_, shapes) in self.rows.extract_if(.., |node, _| is_gone(node)) {
@@ -283,12 +305,16 @@ impl BoardSvg {
 }
 
 impl Geometry<'_> {
+    fn half_gap(&self) -> f64 {
+        HALF_CELL_GAP.min(self.grid.slot * 0.08)
+    }
+
     /// The left and right edge of a column's cells.
     fn span(&self, column: &Column) -> (f64, f64) {
         let x = |quarters: u32| self.grid.left + f64::from(quarters) * self.grid.slot / 4.0;
         (
-            x(column.offset) + HALF_CELL_GAP,
-            x(column.offset + column.width) - HALF_CELL_GAP,
+            x(column.offset) + self.half_gap(),
+            x(column.offset + column.width) - self.half_gap(),
         )
     }
 
@@ -308,9 +334,9 @@ impl Geometry<'_> {
         let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
         let bottom = bottom - if has_line { PROGRESS_LINE_HEIGHT } else { 0.0 };
         Rect::new(
-            self.grid.left + HALF_CELL_GAP,
+            self.grid.left + self.half_gap(),
             top,
-            self.grid.state - HALF_CELL_GAP,
+            self.grid.state - self.half_gap(),
             bottom,
         )
     }
@@ -339,7 +365,12 @@ impl Geometry<'_> {
     /// The area of a cell. An entry and the one that it has replaced share a column.
     fn area(&self, node: NodeId, cell: &Cell) -> Option<Rect> {
         let whole = self.cell(node, cell.index)?;
-        let split = whole.left + whole.width() * REPLACEMENT_SHARE;
+        let share = if self.table.has_only_terms {
+            0.5
+        } else {
+            REPLACEMENT_SHARE
+        };
+        let split = whole.left + whole.width() * share;
         let inset = whole.height() * 0.18;
         Some(match (cell.shares_column, cell.status) {
             (false, _) => whole,

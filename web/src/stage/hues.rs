@@ -1,12 +1,13 @@
 //! The colours of the terms.
 //!
-//! Five colours take turns, so terms 1 and 6 would look alike. Where such terms meet on the board, the newer one
+//! Eight colours take turns, so terms 1 and 9 would look alike. Where such terms meet on the board, the newer one
 //! takes another colour, and keeps it.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-const HUE_COUNT: u64 = 5;
+/// Enough for figure 7 of the paper with its next leader.
+pub(crate) const HUE_COUNT: u64 = 8;
 /// The number of terms whose other colour is remembered.
 const HUE_OVERRIDES_MAX: usize = 256;
 
@@ -14,7 +15,7 @@ thread_local! {
     static CHANGED: RefCell<BTreeMap<u64, u64>> = const { RefCell::new(BTreeMap::new()) };
 }
 
-/// The number of a term's colour: 1 to 5, or 0 before the first term.
+/// The number of a term's colour: 1 to 8, or 0 before the first term.
 pub fn hue(term: u64) -> u64 {
     if term <= HUE_COUNT {
         return term;

@@ -2,6 +2,7 @@
 //! its element.
 
 use crate::lab::Selection;
+use crate::lab::given::Proof;
 use crate::ui::geometry::Point;
 use raft_sim::{Endpoint, Index, MessageId, NodeId};
 use web_sys::Element;
@@ -15,6 +16,8 @@ pub enum Target {
     Selection(Selection),
     /// A link. A click cuts or heals both directions.
     Link(NodeId, NodeId),
+    /// An answer about given logs. A click plays the run that proves it.
+    Proof(Proof),
 }
 
 impl Target {
@@ -35,9 +38,13 @@ impl Target {
         }
         if let Some((name, index)) = named("data-log").zip(named("data-index")) {
             let entry = node(&name).zip(index.parse().ok());
-            return entry.map_or(Self::Background, |(node, index)| {
-                Self::Selection(Selection::Entry(node, Index(index)))
+            return entry.map_or(Self::Background, |(node, index)| match named("data-unsafe") {
+                Some(_) => Self::Proof(Proof::Loss(node, Index(index))),
+                None => Self::Selection(Selection::Entry(node, Index(index))),
             });
+        }
+        if let Some(node) = named("data-election").and_then(|name| node(&name)) {
+            return Self::Proof(Proof::Election(node));
         }
         if named("data-client").is_some() {
             return Self::Selection(Selection::Client);

@@ -19,10 +19,11 @@ pub use members::{Joint, Quorum, ReplicaCount};
 pub use of_lab::Pace;
 pub(crate) use of_lab::recent_records;
 
+use crate::lab::given::Answers;
 use raft_sim::kv::Answer;
 use raft_sim::{
-    Cluster, Instant, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView, Observed,
-    PacketKind, Role, Running, SubmissionState, SubmissionView,
+    Cluster, Instant, LogId, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView,
+    Observed, PacketKind, Role, Running, SubmissionState, SubmissionView,
 };
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -41,6 +42,10 @@ pub struct Scene {
     pub cargo: Vec<(MessageId, Payload)>,
     /// The index of the entry that violates an invariant.
     pub broken_entry: Option<u64>,
+    /// The answers to what the user has asked about given logs.
+    pub answers: Answers,
+    /// The entry whose loss is being played.
+    pub followed: Option<LogId>,
     /// The simulated time for which an event stays visible.
     pub fade: Micros,
     pub pace: Pace,
@@ -226,7 +231,10 @@ impl Scene {
                 .then_some(node)
                 .or_else(|| group.map_or(authority_node, authority_in));
             let membership = Membership::of(view, node.id);
-            let received = observed.snapshots().find(|snapshot| snapshot.to == node.id);
+            // The sender learns only later that its snapshot is installed.
+            let received = observed
+                .snapshots()
+                .find(|snapshot| snapshot.to == node.id && node.status.base.index < snapshot.upto);
             let received = received.map(|snapshot| percent(snapshot.confirmed, snapshot.bytes));
             NodeMark::of(node, now, membership, received)
         };

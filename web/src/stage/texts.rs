@@ -39,6 +39,64 @@ pub const TAKE_OVER: Text = Text::new("take over", "übernimm");
 pub const OVERWRITTEN: Text = Text::new("overwritten", "überschrieben");
 pub const MATCH: Text = Text::new("same term: match", "gleicher Term: passt");
 pub const SAME_LAST: Text = Text::new("same last entry: vote", "gleicher letzter Eintrag: Stimme");
+pub const STOPPED: Text = Text::new("stopped", "gestoppt");
+pub const VOTES: Text = Text::new("votes", "Stimmen");
+pub const SAFE: Text = Text::new("safe", "sicher");
+pub const UNSAFE: Text = Text::new("can be lost: show how", "kann verloren gehen: zeigen, wie");
+pub const UNSAFE_KEY: Text = Text::new("hollow entries are not safe", "hohle Einträge sind nicht sicher");
+pub const TERMS_KEY: Text = Text::new(
+    "each cell shows its entry's term",
+    "jede Zelle zeigt den Term ihres Eintrags",
+);
+
+/// The result of a node's election, in full and for a narrow board.
+pub fn election(can_win: bool, votes: usize) -> [String; 2] {
+    let short = if can_win {
+        say!("can win: {votes}", "gewinnt: {votes}")
+    } else {
+        say!("cannot: {votes}", "verliert: {votes}")
+    };
+    let unit = if votes == 1 {
+        Text::new("vote", "Stimme")
+    } else {
+        VOTES
+    };
+    [format!("{short} {unit}"), short]
+}
+
+pub fn play_election(node: impl Display, result: &str) -> String {
+    say!(
+        "{node} {result}. Play this election",
+        "{node} {result}. Diese Wahl abspielen"
+    )
+}
+
+pub fn safe(last: u64) -> String {
+    match last {
+        0 => Text::new("no entry is safe", "kein Eintrag ist sicher").into(),
+        1 => Text::new(
+            "safe: every future leader has entry 1",
+            "sicher: jeder künftige Leader hat Eintrag 1",
+        )
+        .into(),
+        _ => say!(
+            "safe: every future leader has entries 1 to {last}",
+            "sicher: jeder künftige Leader hat Eintrag 1 bis {last}"
+        ),
+    }
+}
+
+pub fn copies_left(index: u64, term: u64, copies: usize) -> String {
+    let left = match copies {
+        0 => Text::new("lost", "verloren").into(),
+        1 => Text::new("1 copy", "1 Kopie").into(),
+        _ => say!("{copies} copies", "{copies} Kopien"),
+    };
+    say!(
+        "entry {index} of term {term}: {left}",
+        "Eintrag {index} aus Term {term}: {left}"
+    )
+}
 
 pub fn short_term(term: u64) -> String {
     format!("t{term}")
@@ -108,6 +166,10 @@ pub fn copies(leader: impl Display, stored: usize, needed: usize) -> String {
             "{leader} kennt {stored} Kopien, braucht {needed}"
         ),
     }
+}
+
+pub fn about_entry(index: u64, text: &str) -> String {
+    say!("entry {index}: {text}", "Eintrag {index}: {text}")
 }
 
 pub fn progress(matched: u64, next: u64) -> [String; 2] {

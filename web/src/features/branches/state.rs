@@ -99,7 +99,7 @@ impl Comparison {
             // The other branch is read-only, so every click only selects.
             Msg::Click(element) => {
                 let selection = match Target::of(&element) {
-                    Target::Background => return Reply::NOTHING,
+                    Target::Background | Target::Proof(_) => return Reply::NOTHING,
                     Target::Selection(selection) => selection,
                     Target::Link(a, b) => Selection::Link(a, b),
                 };

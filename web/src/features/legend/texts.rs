@@ -16,8 +16,8 @@ pub const SIGNS: [(Text, Text); 14] = [
     (
         Text::new("Dashed: not committed.", "Gestrichelt: nicht committet."),
         Text::new(
-            "The entry can still be lost.",
-            "Der Eintrag kann noch verloren gehen.",
+            "No node knows yet if it will last.",
+            "Noch weiß kein Knoten, ob er bleibt.",
         ),
     ),
     (

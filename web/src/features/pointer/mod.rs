@@ -7,6 +7,7 @@ use crate::features::opening::invitations::Invitation;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::state as tour;
 use crate::lab::command::Command;
+use crate::lab::given::{self, Proof};
 use crate::lab::{Lab, Selection};
 use crate::stage::Stage;
 use crate::stage::pointer::{Target, hit_test};
@@ -219,6 +220,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         }
         Target::Selection(selection) => return details(selection),
         Target::Link(a, b) => lab.toggle_link(a, b),
+        Target::Proof(proof) => given::prove(lab, proof),
     }
     Request::RunChanged.into()
 }
@@ -249,6 +251,8 @@ pub fn more(target: Target, lab: &Lab) -> Reply {
         Target::Selection(Selection::Node(node)) => Request::NodeMenu(node).into(),
         Target::Selection(selection) => details(selection),
         Target::Link(a, b) => details(Selection::Link(a, b)),
+        Target::Proof(Proof::Election(node)) => details(Selection::Node(node)),
+        Target::Proof(Proof::Loss(node, index)) => details(Selection::Entry(node, index)),
     }
 }
 

@@ -173,9 +173,10 @@ fn question_for(element: &Element) -> Option<Question> {
         let event = button.get_attribute("data-why")?.parse().ok()?;
         return Some(Question::Event(EventId(event)));
     }
+    // A click on an unsafe entry plays its loss. The board may already follow it.
     match hovered(
         &element
-            .closest("[data-log] [data-index]:not([data-quiet])")
+            .closest("[data-log] [data-index]:not([data-quiet], [data-unsafe], [data-followed])")
             .ok()
             .flatten()?,
     )? {

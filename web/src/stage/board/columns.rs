@@ -20,6 +20,10 @@ pub(crate) struct Column {
 pub(crate) enum Kind {
     Entry,
     Bookkeeping,
+    /// An entry that shows only its term.
+    Term,
+    /// The entries that are left out after such an entry.
+    Gap,
     /// The entries before the visible ones.
     Earlier,
     /// The entries after the visible ones.
@@ -28,7 +32,7 @@ pub(crate) enum Kind {
 
 impl Column {
     pub(crate) const fn is_folded(&self) -> bool {
-        matches!(self.kind, Kind::Earlier | Kind::Later)
+        matches!(self.kind, Kind::Earlier | Kind::Gap | Kind::Later)
     }
 }
 

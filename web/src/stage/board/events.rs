@@ -1,13 +1,14 @@
 //! What the board says about the latest events: the entries that are compared, the count towards a commit,
 //! and the entries that were just overwritten.
 
+use crate::i18n;
 use crate::lab::narration::entry;
 use crate::stage::scene::{ReplicaCount, recent_records, request_text};
 use crate::stage::texts;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
     Cluster, Endpoint, EntryText, EntryView, EventKind, Index, LogId, MessageContent, MessageId, Micros,
-    NodeId, NodeView, Observed, Role, Running, Term, node_name,
+    NodeId, NodeView, Observed, Role, Running, StoreEntry, Term, node_name,
 };
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
@@ -223,7 +224,10 @@ pub(crate) fn count(
         let mut own = entries(leader.id, waiting.id.index.0, last.index.0).map(|entry| entry.id);
         let own = own.find(|id| id.term == term).unwrap_or(last);
         let counted = ReplicaCount::by(leader, own.index).filter(|_| own.term == term)?;
-        let text = texts::copies(node_name(leader.id), counted.stored, counted.needed);
+        let mut text = texts::copies(node_name(leader.id), counted.stored, counted.needed);
+        if own != waiting.id {
+            text = texts::about_entry(counted.entry, &text);
+        }
         Some(KnownCopies {
             counted,
             term: term.0,
@@ -258,14 +262,25 @@ pub(crate) fn overwritten(recent: &[(NodeId, &Event)], node: NodeId) -> Option<R
     })
 }
 
-/// The term and text of an overwritten entry. Its log no longer has it, so this asks the other logs, then the
-/// journal. The text is empty if neither knows it.
+/// The term and text of an overwritten entry. Its log no longer has it, so this asks the given logs, the other
+/// logs and the journal. The text is empty if none knows it.
 pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index: u64) -> (u64, String) {
     let (first, last) = (*lost.start(), *lost.end());
     let is_match = |id: LogId| {
         let is_end = [first, last].into_iter().find(|end| end.index == id.index);
         id.index.0 == index && is_end.map_or((first.term..=last.term).contains(&id.term), |end| end == id)
     };
+    // The entry at this index in a given log that has `end`.
+    let given = |end: LogId| {
+        cluster.given()?.rows().iter().find_map(|row| {
+            let at = |index: u64| row.terms.get(usize::try_from(index.checked_sub(1)?).ok()?);
+            let term = at(index).filter(|_| at(end.index.0) == Some(&end.term))?;
+            Some((term.0, i18n::short_name(&StoreEntry::Given).to_owned()))
+        })
+    };
+    if let Some(entry) = given(last) {
+        return entry;
+    }
     let mut copies = cluster
         .node_ids()
         .filter_map(|node| cluster.entry(node, Index(index)));
@@ -289,5 +304,7 @@ pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index:
             _ => None,
         });
     let nearest = if index == first.index.0 { first } else { last };
-    written.unwrap_or((nearest.term.0, String::new()))
+    written
+        .or_else(|| given(first))
+        .unwrap_or((nearest.term.0, String::new()))
 }

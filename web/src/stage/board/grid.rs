@@ -1,8 +1,9 @@
 //! The sizes of the log board. They depend only on its area and the number of rows, so that nothing moves
-//! when a log grows.
+//! when a log grows. Only cells that show just their term adapt to the logs.
 
 use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::Rect;
+use raft_sim::{Cluster, Observed};
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const ROW_PITCH_MAX: f64 = 54.0;
@@ -10,6 +11,10 @@ const ROW_PITCH_MAX: f64 = 54.0;
 const NARROW_BELOW_WIDTH: f64 = 420.0;
 /// The room between the rows of two islands.
 const ISLAND_GAP: f64 = 9.0;
+/// The least number of cells with only their term in a run without given logs, if they stay readable.
+const TERM_COLUMNS: usize = 14;
+/// Given logs can grow by this many entries before the board folds them.
+const NEW_ENTRIES_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Grid {
@@ -18,7 +23,9 @@ pub(crate) struct Grid {
     pub(crate) top: f64,
     /// The left edge of the first column.
     pub(crate) left: f64,
-    /// The left edge of the state column.
+    /// The width of the user's labels, which stand before that column.
+    pub(crate) label: f64,
+    /// The left edge of the state column, or of the answers.
     pub(crate) state: f64,
     /// The number of columns of normal width.
     pub(crate) slots: u32,
@@ -52,6 +59,7 @@ impl Grid {
             area,
             top: area.top + header + (free - rows_height) / 2.0,
             left,
+            label: 0.0,
             state,
             slots,
             slot: (state - left) / f64::from(slots),
@@ -70,6 +78,46 @@ impl Grid {
             slot: (self.area.right - self.left) / f64::from(slots),
             ..self
         }
+    }
+
+    pub(crate) fn is_narrow(&self) -> bool {
+        self.area.width() < NARROW_BELOW_WIDTH
+    }
+
+    /// The grid for cells that show only their term. They are about square, or narrower if given logs need that.
+    pub(crate) fn for_terms(mut self, cluster: &Cluster, has_elections: bool) -> Self {
+        let (mut longest, mut highest, mut has_state) = (0, 1, false);
+        for node in cluster.node_ids().filter_map(|node| cluster.node(node)) {
+            longest = longest.max(node.status.last.index.0);
+            highest = highest.max(longest).max(node.status.last.term.0);
+            has_state |= node.value.is_some();
+        }
+        let mut wanted = TERM_COLUMNS;
+        if let Some(table) = cluster.given() {
+            let (mut entries, mut chars) = (0, 0);
+            for row in table.rows() {
+                entries = entries.max(row.terms.len());
+                chars = chars.max(row.label.as_ref().map_or(0, |label| label.chars().count()));
+            }
+            let longest = usize::try_from(longest).unwrap_or(usize::MAX);
+            wanted = longest.clamp(entries + 1, entries + NEW_ENTRIES_MAX);
+            if chars > 0 {
+                self.label = (count_as_f64(chars) * self.font * 0.6 + 4.0).min(self.area.width() * 0.14);
+                self.left += self.label;
+            }
+            if has_elections {
+                self.state = self.area.right - if self.is_narrow() { 74.0 } else { 146.0 };
+            } else if !has_state {
+                self.state = self.area.right;
+            }
+        }
+        let room = self.state - self.left;
+        let square = (self.rows_height / count_as_f64(self.rows.max(1))).max(32.0);
+        let readable = 9.0 + 5.0 * f64::from(highest.ilog10().max(1));
+        self.slot = (room / count_as_f64(wanted)).min(square).max(readable);
+        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
+        let slots = ((room / self.slot + 0.01) as u32).max(4);
+        Self { slots, ..self }
     }
 
     /// A narrow grid with `slots` columns, and without the state and the lines below the rows.

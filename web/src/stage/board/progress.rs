@@ -31,13 +31,14 @@ pub(super) fn draw(backdrop: &Element, head: &RowHeader, geometry: &Geometry) {
         let path = format!("M{} {}{sign}", decimal(x, 1), decimal(y, 1));
         set(&add(&group, "path", ""), "d", &path);
         if let Some(left) = label {
-            add_text(
-                &group,
-                "",
-                Point::new(left, y + FONT_SIZE / 3.0),
-                FONT_SIZE,
-                &text,
-            );
+            // Browsers round the width of letters, so a label is anchored at the end next to its sign.
+            let (x, anchor) = if left < x {
+                (x - LABEL_GAP, "end")
+            } else {
+                (left, "start")
+            };
+            let label = add_text(&group, "", Point::new(x, y + FONT_SIZE / 3.0), FONT_SIZE, &text);
+            set(&label, "text-anchor", anchor);
         }
     }
 }

@@ -6,11 +6,11 @@ use crate::stage::board::Geometry;
 use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::events::KnownCopies;
 use crate::stage::board::signs::{self, DOT_SPACING};
-use crate::stage::board::table::RowHeader;
-use crate::stage::board::{loss, progress};
+use crate::stage::board::table::{Mark, RowHeader};
+use crate::stage::board::{answers, loss, progress};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
-use crate::stage::svg::{add, add_text, push_number, set, set_flag, set_line};
+use crate::stage::svg::{add, add_rect, add_text, push_number, set, set_flag, set_line};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
 use raft_lessons::Sign;
@@ -26,7 +26,19 @@ pub(super) fn headings(layer: &Element, geometry: &Geometry) -> Element {
     let (y, size) = (grid.top - grid.font * 0.5, grid.font - 1.0);
     let has_indexes = !geometry.table.hidden.contains(&Sign::Indexes);
     add_text(layer, "heading", Point::new(grid.area.left, y), size, &texts::LOG);
-    if grid.state < grid.area.right {
+    if let Some(column) = answers::followed_column(geometry) {
+        add_rect(layer, "followed-column", column, 5.0);
+    }
+    if geometry.table.answers.candidates.is_some() {
+        if grid.is_narrow() {
+            let at = Point::new(grid.area.right - 4.0, y);
+            set(
+                &add_text(layer, "heading", at, size, &texts::VOTES),
+                "text-anchor",
+                "end",
+            );
+        }
+    } else if grid.state < grid.area.right {
         let at = Point::new(grid.state + 6.0, y);
         add_text(layer, "heading", at, size, &texts::STATE);
     }
@@ -43,7 +55,8 @@ pub(super) fn headings(layer: &Element, geometry: &Geometry) -> Element {
         let text = match column.kind {
             Kind::Bookkeeping if width(&texts::range(from, upto), 9.0) > right - left => continue,
             Kind::Bookkeeping => texts::range(from, upto),
-            Kind::Entry => from.to_string(),
+            Kind::Entry | Kind::Term => from.to_string(),
+            Kind::Gap => continue,
             Kind::Earlier => format!("\u{2264}{upto}"),
             Kind::Later => format!("\u{2265}{from}"),
         };
@@ -56,7 +69,14 @@ pub(super) fn headings(layer: &Element, geometry: &Geometry) -> Element {
                 },
                 "index",
                 Point::new(x, y - size * 0.36),
-                (size, right - left),
+                (
+                    if column.kind == Kind::Term {
+                        size.min(grid.slot * 0.56)
+                    } else {
+                        size
+                    },
+                    right - left,
+                ),
                 &text,
             );
         }
@@ -92,6 +112,7 @@ pub(super) fn remarks(layer: &Element, geometry: &Geometry, notes: &[Note]) {
     }
     let table = geometry.table;
     let mut below: Vec<(String, f64)> = Vec::new();
+    below.extend(answers::bracket(layer, geometry).or_else(|| answers::copies(geometry)));
     if let Some(compared) = &table.comparison
         && !table.hidden.contains(&Sign::Comparisons)
     {
@@ -147,6 +168,9 @@ pub(super) fn frame_broken(layer: &Element, geometry: &Geometry, head: &RowHeade
 /// Names a sign of the rows if there is no room to name it in the row.
 fn key(geometry: &Geometry) -> Option<String> {
     let heads = || geometry.table.rows.iter().map(|row| &row.head);
+    if geometry.table.count_marked(Mark::Unsafe) > 0 {
+        return Some(texts::UNSAFE_KEY.into());
+    }
     if heads().any(|head| head.confirmed > head.durable) {
         return Some(texts::LYING_DISK.into());
     }
@@ -162,7 +186,7 @@ fn key(geometry: &Geometry) -> Option<String> {
         );
     }
     let mut cells = geometry.table.rows.iter().flat_map(|row| &row.cells);
-    if cells.any(|cell| cell.text == texts::RETRY.now()) {
+    if cells.any(|cell| cell.kind != Kind::Term && cell.text == texts::RETRY.now()) {
         return Some(texts::RETRY_KEY.into());
     }
     let is_run =
@@ -174,7 +198,8 @@ fn key(geometry: &Geometry) -> Option<String> {
     let mut snapshots = heads().map(|head| head.snapshot);
     match snapshots.find(|(snapshot, compacted)| *snapshot > 0 && is_unnamed(*compacted)) {
         Some((upto, _)) => Some(format!("{} {}", texts::SNAPSHOT, texts::range(1, upto))),
-        None => geometry.table.disks.then(|| format!("\u{2014} {}", texts::DISK)),
+        None if geometry.table.disks => Some(format!("\u{2014} {}", texts::DISK)),
+        None => geometry.table.has_only_terms.then(|| texts::TERMS_KEY.into()),
     }
 }
 
@@ -254,8 +279,9 @@ fn add_centred_text(layer: &Element, geometry: &Geometry, class: &str, (x, line)
     let size = grid.font * (grid.area.width() / width(text, grid.font)).min(1.0);
     let half = width(text, size) / 2.0;
     let x = x.max(grid.area.left + half).min(grid.area.right - half);
-    // Clear of the last row's `matchIndex` and `nextIndex`.
-    let lower = if geometry.table.shows_progress() { 4.0 } else { 0.0 };
+    // Clear of the last row's `matchIndex` and `nextIndex`, and of the bracket.
+    let is_taken = geometry.table.shows_progress() || geometry.table.answers.safe.is_some();
+    let lower = if is_taken { 4.0 } else { 0.0 };
     let text = add_text(layer, class, Point::new(x, grid.footer(line) + lower), size, text);
     set(&text, "text-anchor", "middle");
 }

@@ -64,7 +64,7 @@ impl RowSvg {
         let key = |cell: &Cell| match cell.kind {
             Kind::Earlier => EARLIER,
             Kind::Later => u64::MAX,
-            Kind::Entry | Kind::Bookkeeping => cell.index,
+            Kind::Entry | Kind::Bookkeeping | Kind::Term | Kind::Gap => cell.index,
         };
         let is_gone = |at: &u64| row.cells.iter().all(|cell| key(cell) != *at);
         for (_, (shapes, _)) in self.cells.extract_if(.., |at, _| is_gone(at)) {
@@ -159,10 +159,11 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     if head.stopped {
         add_rect(backdrop, "row-hatch", band.grown(1.5), 6.0);
     }
+    let labels = grid.left - grid.label;
     let radius = (band.height() / 2.0)
-        .min((grid.left - grid.area.left) / 2.0 - 4.0)
+        .min((labels - grid.area.left) / 2.0 - 4.0)
         .max(1.0);
-    let x = f64::midpoint(grid.area.left, grid.left) - 2.0;
+    let x = f64::midpoint(grid.area.left, labels) - 2.0;
     let disc = add(backdrop, "circle", "row-disc");
     for (name, value) in [("cx", x), ("cy", middle), ("r", radius)] {
         set_number(&disc, name, value);
@@ -176,6 +177,16 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
         size,
         &name,
     );
+    if let Some(label) = head.label.as_ref().filter(|_| grid.label > 0.0) {
+        let size = (grid.font.min(band.height()), grid.label - 3.0);
+        signs::add_fitted_text(
+            backdrop,
+            "row-label",
+            Point::new(labels - 1.0, middle),
+            size,
+            label,
+        );
+    }
     draw_storage(backdrop, head, geometry, band);
     if grid.state < grid.area.right {
         draw_state(backdrop, head, grid, band);

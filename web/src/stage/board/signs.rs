@@ -3,7 +3,7 @@
 use crate::i18n;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::remarks::width;
-use crate::stage::board::table::{Cell, Status};
+use crate::stage::board::table::{Cell, Mark, Status};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
 use crate::stage::svg::{
@@ -100,6 +100,9 @@ impl CellSvg {
     pub(crate) fn set_status(&self, cell: &Cell) {
         set(&self.group, "data-status", cell.status.name());
         set_flag(&self.group, "data-hovers", cell.unflushed);
+        set_flag(&self.group, "data-lasts", cell.mark == Some(Mark::Safe));
+        set_flag(&self.group, "data-unsafe", cell.mark == Some(Mark::Unsafe));
+        set_flag(&self.group, "data-followed", cell.mark == Some(Mark::Followed));
     }
 
     pub(crate) fn draw(&self, cell: &Cell, rect: Rect) {
@@ -108,9 +111,15 @@ impl CellSvg {
         set_flag(
             &self.group,
             "data-quiet",
-            matches!(cell.kind, Kind::Earlier | Kind::Later) && cell.text != texts::DIFFERS.now(),
+            matches!(cell.kind, Kind::Earlier | Kind::Gap | Kind::Later) && cell.text != texts::DIFFERS.now(),
         );
-        set_rect(&self.body, rect, (rect.height() * 0.17).min(7.0));
+        set_flag(&self.group, "data-only-term", cell.kind == Kind::Term);
+        set_flag(&self.group, "data-gap", cell.kind == Kind::Gap);
+        set_rect(
+            &self.body,
+            rect,
+            (rect.height() * 0.17).min(rect.width() * 0.3).min(7.0),
+        );
         clear(&self.content);
         let (middle, font) = (rect.centre(), (rect.height() * 0.85).min(12.0));
         let is_narrow = rect.width() < TERM_MIN_WIDTH;
@@ -130,6 +139,11 @@ impl CellSvg {
             );
         };
         match cell.kind {
+            Kind::Term => {
+                let font = (rect.height().min(rect.width()) * 0.56).clamp(font, 20.0);
+                line("entry-text", 0.0, font, &cell.term.to_string());
+            }
+            Kind::Gap => line("entry-text", 0.0, font, "\u{2026}"),
             Kind::Bookkeeping if cell.text == i18n::NO_OP.now() && rect.width() >= NO_OP_SIZE_MIN => {
                 self.draw_narrow_no_op(cell, rect);
             }

@@ -2,10 +2,12 @@
 
 use crate::i18n;
 use crate::lab::director::focus::Focus;
+use crate::lab::given::Answers;
 use crate::lab::narration::entry;
 use crate::stage::board::columns::{Column, ColumnWidth, Kind, Window};
 use crate::stage::board::events::{self, Comparison, KnownCopies};
-use crate::stage::board::lag;
+use crate::stage::board::{deciding, lag};
+use crate::stage::hues::HUE_COUNT;
 use crate::stage::scene::{Membership, Scene};
 use crate::stage::texts;
 use raft_lessons::Sign;
@@ -14,7 +16,7 @@ use raft_sim::raft::sessions::Request;
 use raft_sim::raft::{Event, Payload};
 use raft_sim::{
     Cluster, EntryText, EntryView, Index, Letter, LogId, Micros, NodeId, NodeView, Observed, Role, Running,
-    node_name,
+    Term, node_name,
 };
 use std::ops::RangeInclusive;
 
@@ -37,6 +39,11 @@ pub(crate) struct Table {
     /// The signs that a lesson has not named yet.
     pub(crate) hidden: Vec<Sign>,
     pub(crate) hides_match_index: bool,
+    /// True if the cells show only their term.
+    pub(crate) has_only_terms: bool,
+    pub(crate) answers: Answers,
+    /// The entry whose loss is being played.
+    pub(crate) followed: Option<LogId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +57,8 @@ pub(crate) struct Row {
 pub(crate) struct RowHeader {
     pub(crate) node: NodeId,
     pub(crate) name: Letter,
+    /// The user's name for the node in a table of logs.
+    pub(crate) label: Option<String>,
     pub(crate) island: usize,
     pub(crate) term: u64,
     pub(crate) leads: bool,
@@ -89,6 +98,15 @@ pub(crate) struct Cell {
     pub(crate) serial: Option<u64>,
     /// The whole entry in words.
     pub(crate) title: String,
+    pub(crate) mark: Option<Mark>,
+}
+
+/// What a question about given logs says about an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Mark {
+    Safe,
+    Unsafe,
+    Followed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,11 +143,13 @@ impl Status {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Viewport {
     pub(crate) slots: u32,
+    /// The number of slots if cells show only their term. Without one, they never do.
+    pub(crate) term_slots: Option<u32>,
     pub(crate) selected: Option<u64>,
     /// The selected node.
     pub(crate) node: Option<NodeId>,
-    /// The first visible index so far, if the user is reading the board. It then stays.
-    pub(crate) held: Option<u64>,
+    /// The first and the last visible index so far, if the user is reading the board. They then stay.
+    pub(crate) held: Option<(u64, u64)>,
 }
 
 impl Table {
@@ -157,8 +177,7 @@ impl Table {
             .or(scene.broken_entry)
             .or(checked)
             .or_else(|| conflict_to_show(cluster, &nodes, best?));
-        let room = |index| {
-            let is_struck = lost.iter().any(|lost| covers(lost, index));
+        let room = |index, is_struck| {
             if focus.hides(Sign::NoOps) && has_only_no_ops(cluster, &nodes, index) {
                 ColumnWidth::Hidden
             } else if focus.names_bookkeeping || is_struck {
@@ -174,21 +193,40 @@ impl Table {
                 .map(|node| node.status.last.index.0)
                 .max()
                 .unwrap_or(0),
-            room: &room,
+            room: &|index| room(index, false),
             // The slots of a real cluster are wider.
             narrow: if cluster.is_real() { 1 } else { 2 },
         };
-        let columns = columns(&window, interest, viewport);
+        let mut conflicts: Vec<u64> = lost.iter().map(|lost| lost.start().index.0).collect();
+        for node in &nodes {
+            conflicts.extend(best.and_then(|best| lag::first_conflict(cluster, node, best)));
+        }
+        let needs_commands = focus.sessions || focus.hides(Sign::NoOps) || focus.hides(Sign::Terms);
+        let folds_conflict = !needs_commands && conflicts.iter().any(|index| *index < window.first_for(None));
+        let term_slots = viewport
+            .term_slots
+            .filter(|_| folds_conflict || cluster.given().is_some());
+        let columns = if let Some(slots) = term_slots {
+            let indices = deciding_indices(scene, &nodes, interest, &conflicts);
+            let held = viewport.held.filter(|_| cluster.is_writing());
+            let end = held.map_or(u64::MAX, |(_, last)| last.max(viewport.selected.unwrap_or(0)));
+            deciding::columns(slots, &indices, end.min(window.longest), window.longest)
+        } else {
+            let room = &|index| room(index, lost.iter().any(|lost| covers(lost, index)));
+            columns(&Window { room, ..window }, interest, viewport)
+        };
         let matters = |node| has_slow_disk(cluster, node) || durable(cluster, node) < confirmed(node);
         let disks = focus.disks || nodes.iter().any(matters);
         let source = CellSource {
             cluster,
+            scene,
             recent: &recent,
             disks,
             sessions: focus.sessions,
             // With a rule switched off, a second copy may well run again.
             marks_retries: !focus.sessions && off_in(cluster.settings()).next().is_none(),
-            best: best.map(|node| node.id),
+            // Which of the given logs that is, is for the user to find out.
+            best: best.map(|node| node.id).filter(|_| cluster.given().is_none()),
         };
         let leads = |node: &&NodeView| node.status.role == Role::Leader && node.running != Running::Stopped;
         // A selected leader shows its own view, even if it has been replaced.
@@ -233,10 +271,13 @@ impl Table {
             columns,
             rows,
             comparison,
-            count: count.flatten(),
+            count: count.flatten().filter(|_| scene.followed.is_none()),
             disks,
             hidden: focus.hidden.clone(),
             hides_match_index: focus.next_index && !focus.progress,
+            has_only_terms: term_slots.is_some(),
+            answers: scene.answers.clone(),
+            followed: scene.followed,
         }
     }
 
@@ -246,11 +287,23 @@ impl Table {
         first.map_or(1, |column| *column.indices.start())
     }
 
+    /// The last index with a column of its own.
+    pub(crate) fn last(&self) -> u64 {
+        let last = self.columns.iter().rfind(|column| !column.is_folded());
+        last.map_or(1, |column| *column.indices.end())
+    }
+
+    pub(crate) fn count_marked(&self, mark: Mark) -> usize {
+        let in_row = |row: &Row| row.cells.iter().filter(|cell| cell.mark == Some(mark)).count();
+        self.rows.iter().map(in_row).sum()
+    }
+
     pub(crate) fn shows_progress(&self) -> bool {
         self.rows.iter().any(|row| row.head.progress.is_some())
     }
 
     /// The pairs of terms that are side by side or above each other, or will be when a node's term gets an entry.
+    /// If cells show only their term, all terms count as neighbours as long as there are enough colours.
     pub(crate) fn neighbouring_terms(&self) -> Vec<(u64, u64)> {
         let mut pairs = Vec::new();
         let mut add = |a: u64, b: u64| {
@@ -268,8 +321,35 @@ impl Table {
                 own.for_each(|cell| add(other.term, cell.term));
             }
         }
+        let mut terms = Vec::new();
+        for cell in self.rows.iter().flat_map(|row| &row.cells) {
+            if self.has_only_terms && !terms.contains(&cell.term) {
+                terms.push(cell.term);
+            }
+        }
+        if terms.len() as u64 <= HUE_COUNT {
+            while let Some(term) = terms.pop() {
+                terms.iter().for_each(|other| add(*other, term));
+            }
+        }
         pairs
     }
+}
+
+/// The indices that should not be folded, the most important first. Last entries decide elections (§5.4.1).
+fn deciding_indices(scene: &Scene, nodes: &[NodeView], interest: Option<u64>, conflicts: &[u64]) -> Vec<u64> {
+    let mut indices = Vec::new();
+    indices.extend(scene.followed.map(|entry| entry.index.0));
+    indices.extend(interest);
+    indices.extend(scene.answers.safe.as_ref().map(|safe| safe.len() as u64));
+    for node in nodes {
+        indices.push(node.status.last.index.0);
+    }
+    indices.extend_from_slice(conflicts);
+    for index in interest.iter().chain(conflicts) {
+        indices.extend_from_slice(&[index.saturating_sub(1), index.saturating_add(1)]);
+    }
+    indices
 }
 
 fn covers(entries: &RangeInclusive<LogId>, index: u64) -> bool {
@@ -308,7 +388,7 @@ fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> ColumnWidth {
 }
 
 fn columns(window: &Window, interest: Option<u64>, viewport: Viewport) -> Vec<Column> {
-    if let Some(first) = viewport.held.filter(|first| *first <= window.longest) {
+    if let Some((first, _)) = viewport.held.filter(|(first, _)| *first <= window.longest) {
         let columns = window.columns(first);
         let shows = |index| {
             columns
@@ -382,6 +462,8 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
     RowHeader {
         node: node.id,
         name: node_name(node.id),
+        label: (cluster.given())
+            .and_then(|table| table.nodes().find(|(id, _)| *id == node.id)?.1.label.clone()),
         island: island.unwrap_or(0),
         term: status.term.0,
         leads: status.role == Role::Leader && !stopped,
@@ -431,6 +513,7 @@ fn folded_text(from: u64, upto: u64) -> String {
 /// What cells are made from.
 struct CellSource<'a> {
     cluster: &'a Cluster,
+    scene: &'a Scene,
     recent: &'a [(NodeId, &'a Event)],
     disks: bool,
     sessions: bool,
@@ -447,6 +530,7 @@ impl CellSource<'_> {
         let lost = lost.filter(|lost| !column.is_folded() && covers(lost, index))?;
         let (term, text) = events::lost_entry(self.cluster, &lost, index);
         Some(Cell {
+            kind: column.kind,
             title: i18n::entry(index, term, &text, &texts::OVERWRITTEN),
             ..Cell::new(index, term, text, Status::Lost)
         })
@@ -473,7 +557,14 @@ impl CellSource<'_> {
         } else {
             (entry::label(self.cluster, &entry), entry::state(&entry, node))
         };
+        let mark = self.mark(entry.id);
+        let state = match mark {
+            Some(Mark::Safe) => texts::SAFE.into(),
+            Some(Mark::Unsafe) => texts::UNSAFE.into(),
+            _ => state,
+        };
         Some(Cell {
+            mark,
             kind: column.kind,
             unflushed: is_claimed
                 || self.disks && !entry.durable && Status::of(&entry) == Status::Uncommitted,
@@ -481,6 +572,15 @@ impl CellSource<'_> {
             title: i18n::entry(index, term, &entry::content(&entry), &state),
             ..Cell::new(index, term, text, Status::of(&entry))
         })
+    }
+
+    fn mark(&self, entry: LogId) -> Option<Mark> {
+        let is_this = |(index, term): (u64, &Term)| (Index(index), *term) == (entry.index, entry.term);
+        match &self.scene.answers.safe {
+            Some(safe) if (1..).zip(safe).any(is_this) => Some(Mark::Safe),
+            Some(_) => Some(Mark::Unsafe),
+            None => (self.scene.followed == Some(entry)).then_some(Mark::Followed),
+        }
     }
 
     /// The part of a folded column that a node has in its log. It looks like the last entry of that part.
@@ -500,6 +600,7 @@ impl CellSource<'_> {
         }
         Some(Cell {
             kind: column.kind,
+            mark: self.mark(last.id).filter(|mark| *mark == Mark::Safe),
             title: texts::entries(&texts::range(from, upto)),
             ..Cell::new(index, last.id.term.0, text, Status::of(&last))
         })
@@ -538,6 +639,7 @@ impl Cell {
             shares_column: false,
             serial: None,
             title: String::new(),
+            mark: None,
         }
     }
 }

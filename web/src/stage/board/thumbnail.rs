@@ -117,6 +117,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
     let head = RowHeader {
         node,
         name: letter(node),
+        label: None,
         island: 0,
         term: row.term.into(),
         leads: row.leads,

@@ -6,12 +6,16 @@ use crate::stage::texts;
 use crate::ui::format::shortened;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::Message;
-use raft_sim::{Cluster, EntryText, MessageContent, MessageView, Observed, PacketKind};
+use raft_sim::{
+    Cluster, EntryText, EntryView, MessageContent, MessageView, Observed, PacketKind, StoreEntry,
+};
 
 /// The longest text of one command, in characters.
 const CHARS_MAX: usize = 11;
 /// The number of entries that an append names. It counts the others.
 const NAMED_ENTRIES_MAX: usize = 2;
+/// The same for entries of given logs, which are named by their terms.
+const NAMED_TERMS_MAX: usize = 4;
 /// With this many nodes, the envelopes of an election would cover each other, so its requests are dots.
 const CROWDED_NODE_COUNT: u32 = 7;
 
@@ -81,14 +85,24 @@ impl Payload {
                 entries,
                 commit,
             }) => {
-                let named = cluster.views(entries, if message.entries > 2 { 1 } else { NAMED_ENTRIES_MAX });
+                let is_given = cluster.given().is_some();
+                let named = cluster.views(entries, NAMED_TERMS_MAX);
+                let has_only_terms = is_given
+                    && named.iter().all(|entry| {
+                        entry.store == Some(StoreEntry::Given) || entry.text == EntryText::Blank
+                    });
+                let fits = has_only_terms || named.len() <= NAMED_ENTRIES_MAX;
+                let named = if fits { &named[..] } else { &named[..1] };
                 let term = named.last()?.id.term.0;
-                let mut words: Vec<_> = named
-                    .iter()
-                    .map(|entry| shortened(&entry::label(cluster, entry), CHARS_MAX))
-                    .collect();
-                if message.entries > 2 {
-                    words.push(format!("+{}", message.entries - 1));
+                let word = |entry: &EntryView| {
+                    if has_only_terms || entry.store == Some(StoreEntry::Given) {
+                        return entry.id.term.0.to_string();
+                    }
+                    shortened(&entry::label(cluster, entry), CHARS_MAX)
+                };
+                let mut words: Vec<_> = named.iter().map(word).collect();
+                if message.entries > named.len() as u64 {
+                    words.push(format!("+{}", message.entries - named.len() as u64));
                 }
                 let is_committed = previous.index.0 + message.entries <= commit.0;
                 Some(Self {

@@ -3,7 +3,7 @@
 use crate::lab::director::live::AbsenceReason;
 use crate::lab::playback::clock::Speed;
 use crate::lab::topology::islands::islands;
-use crate::lab::{Lab, last_broken};
+use crate::lab::{Lab, given, last_broken};
 use crate::stage::scene::{ClientMark, DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
 use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, Record, Run, Violation};
 
@@ -35,6 +35,8 @@ impl Scene {
     /// The scene of the current branch.
     pub fn of(lab: &Lab, motion: Motion) -> Self {
         let mut scene = Self::of_run(lab, lab.run(), motion);
+        scene.answers = given::answers(lab).cloned().unwrap_or_default();
+        scene.followed = given::followed(lab);
         for mark in &mut scene.nodes {
             if let Some((why, since)) = lab.absence(mark.id) {
                 mark.fact = match why {

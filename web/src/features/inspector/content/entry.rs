@@ -9,7 +9,7 @@ use crate::lab::narration::why::Question;
 use crate::ui::format::seconds;
 use raft_sim::{
     Cluster, EntryView, Event, EventId, EventKind, Index, Instant, LogId, NodeId, Observed, Record,
-    SubmissionId, node_name,
+    StoreEntry, SubmissionId, node_name,
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -128,6 +128,10 @@ fn rows(cluster: &Cluster, entry: &EntryView, text: String) -> Vec<Row> {
     let mut events = EntryEvents::default();
     for record in cluster.journal().iter() {
         events.add_record(record, entry.id);
+    }
+    // A given entry was written before the run, which can only copy it.
+    if entry.store == Some(StoreEntry::Given) {
+        events.written = None;
     }
     let mut rows = vec![
         Row::new(i18n::TERM, entry.id.term.to_string()),

@@ -1,5 +1,6 @@
 //! Tests of what the board shows during a commit, a repair and an election.
 
+mod terms;
 mod traffic;
 
 use super::*;
@@ -293,7 +294,7 @@ fn board_keeps_its_rules_through_many_terms() {
                 hues::separate(&table.neighbouring_terms());
                 for pair in table.rows.iter().flat_map(|row| row.cells.windows(2)) {
                     let [a, b] = [pair[0].term, pair[1].term];
-                    alike += usize::from(a != b && a % 5 == b % 5);
+                    alike += usize::from(a != b && a % HUE_COUNT == b % HUE_COUNT);
                     assert!(
                         a == b || hues::hue(a) != hues::hue(b),
                         "seed {seed}: terms {a} and {b}"

@@ -4,7 +4,7 @@ use super::*;
 use raft_sim::traffic::PAUSE;
 
 /// A cluster at work, its leader and a follower.
-fn writing(settings: Settings) -> (Cluster, NodeId, NodeId) {
+pub(super) fn writing(settings: Settings) -> (Cluster, NodeId, NodeId) {
     let mut cluster = Cluster::new(settings.for_traffic(), 7).unwrap();
     run(&mut cluster, 1_000);
     cluster.act(Action::StartWriting { pause: PAUSE }).unwrap();

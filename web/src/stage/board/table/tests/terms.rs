@@ -1,0 +1,146 @@
+//! Tests of the board whose cells show only their term.
+
+use super::*;
+use crate::stage::board::columns::WIDE;
+use crate::stage::board::grid::Grid;
+use crate::stage::scene::Payload;
+use crate::ui::geometry::Rect;
+use raft_sim::given::{self, FIGURE_7};
+
+fn start(text: &str) -> Cluster {
+    given::Table::parse(text).unwrap().start().cluster().clone()
+}
+
+/// The board of a phone, with room for the answers.
+fn on_phone(cluster: &Cluster, scene: &Scene, viewport: Viewport) -> Table {
+    let grid = Grid::new(Rect::new(0.0, 0.0, 370.0, 240.0), cluster.node_ids().count());
+    let slots = grid.for_terms(cluster, true).slots;
+    let viewport = Viewport {
+        slots: grid.slots,
+        term_slots: Some(slots),
+        ..viewport
+    };
+    let table = Table::of(cluster, scene, &Focus::default(), viewport);
+    let mut next = 1;
+    for column in &table.columns {
+        assert_eq!(*column.indices.start(), next);
+        assert!(column.offset + column.width <= slots * WIDE);
+        next = column.indices.end() + 1;
+    }
+    table
+}
+
+fn plain(cluster: &Cluster) -> Table {
+    on_phone(cluster, &Scene::default(), Viewport::default())
+}
+
+#[test]
+fn given_logs_give_no_answer_away() {
+    let table = plain(&start(FIGURE_7));
+    assert!(table.comparison.is_none() && table.count.is_none());
+    for Row { head, cells } in &table.rows {
+        assert_eq!(head.behind, None);
+        assert!(
+            cells
+                .iter()
+                .all(|cell| (cell.status, cell.mark) == (Status::Uncommitted, None))
+        );
+    }
+}
+
+#[test]
+fn terms_of_a_table_differ_in_colour_even_if_they_do_not_touch() {
+    hues::separate(&plain(&start("1 2 9 10 17\n1 2 9 10 17\n1")).neighbouring_terms());
+    let colours = std::collections::BTreeSet::from([1, 2, 9, 10, 17].map(hues::hue));
+    assert_eq!(colours.len(), 5);
+}
+
+#[test]
+fn entry_of_another_term_at_a_safe_index_is_unsafe() {
+    let mut scene = Scene::default();
+    scene.answers.safe = Some([1, 1, 1, 4, 4, 5, 5, 6, 6].map(Term).to_vec());
+    let table = on_phone(&start(FIGURE_7), &scene, Viewport::default());
+    let safe = |row: &Row| {
+        row.cells
+            .iter()
+            .filter(|cell| cell.mark == Some(Mark::Safe))
+            .count()
+    };
+    assert_eq!(
+        table.rows.iter().map(safe).collect::<Vec<_>>(),
+        [9, 9, 4, 9, 9, 5, 3]
+    );
+}
+
+#[test]
+fn repair_of_figure_7_is_never_folded_and_names_the_true_terms() {
+    let mut cluster = start(FIGURE_7);
+    cluster.act(Action::TimeOut { node: NodeId(5) }).unwrap();
+    let scene = Scene {
+        fade: Micros(10_000),
+        ..Scene::default()
+    };
+    let (mut struck, mut carried) = (Vec::new(), Vec::new());
+    for _ in 0..300 {
+        assert!(cluster.step());
+        let table = on_phone(&cluster, &scene, Viewport::default());
+        assert!(table.columns.iter().all(|column| column.kind == Kind::Term));
+        if struck.is_empty() {
+            struck.extend(table.rows[6].head.replaced.iter().map(|cell| cell.term));
+        }
+        carried.extend(
+            cluster
+                .messages()
+                .filter_map(|message| Some(Payload::of(&cluster, &message)?.text)),
+        );
+    }
+    assert_eq!(struck, [2, 2, 2, 3, 3, 3, 3, 3]);
+    assert!(carried.contains(&"4 4 5 5 +6".to_owned()), "{carried:?}");
+}
+
+#[test]
+fn largest_table_keeps_every_last_entry_and_reveals_any_other() {
+    let rows: Vec<_> = (0..11).map(|row| "1 ".repeat(40 - 3 * row)).collect();
+    let cluster = start(&rows.join("\n"));
+    for row in plain(&cluster).rows {
+        assert_eq!(row.cells.last().unwrap().kind, Kind::Term, "{}", row.head.name);
+    }
+    for index in 1..=40 {
+        let viewport = Viewport {
+            selected: Some(index),
+            ..Viewport::default()
+        };
+        let table = on_phone(&cluster, &Scene::default(), viewport);
+        assert_eq!(cell(&table, NodeId(1), index).unwrap().kind, Kind::Term);
+    }
+}
+
+#[test]
+fn ordinary_run_shows_only_terms_while_a_conflict_would_be_folded() {
+    let (mut cluster, old, other) = traffic::writing(Settings::plain());
+    assert!(!plain(&cluster).has_only_terms);
+    cluster
+        .act(Action::Partition {
+            groups: vec![vec![old]],
+        })
+        .unwrap();
+    run(&mut cluster, 6_000);
+    let table = plain(&cluster);
+    for node in [old, other] {
+        let last = cluster.node(node).unwrap().status.last.index.0;
+        assert_eq!(cell(&table, node, last).unwrap().kind, Kind::Term);
+    }
+    run(&mut cluster, 500);
+    let held = Viewport {
+        held: Some((table.first(), table.last())),
+        ..Viewport::default()
+    };
+    assert!(
+        on_phone(&cluster, &Scene::default(), held)
+            .columns
+            .starts_with(&table.columns)
+    );
+    cluster.act(Action::MendAll).unwrap();
+    run(&mut cluster, 1_000);
+    assert!(!plain(&cluster).has_only_terms);
+}
