@@ -94,7 +94,10 @@ export function crowding(): { faults: string[]; count: number } {
     lines.push({ one, box, text: one.textContent });
   }
   for (const one of top.querySelectorAll(".stage :is(.button, .field), .aside")) {
-    const box = one.getBoundingClientRect();
+    // As for a text, only the part that its scrolling container shows.
+    const [whole, edge] = [one.getBoundingClientRect(), (one.closest(".scroll") ?? one).getBoundingClientRect()];
+    const upper = Math.max(whole.top, edge.top);
+    const box = new DOMRect(whole.left, upper, whole.width, Math.max(0, Math.min(whole.bottom, edge.bottom) - upper));
     if (seen(one) && !one.closest(".card") && isOpen(box) && !one.matches(".command-field")) lines.push({ one, box, text: said(one) });
   }
   for (const [at, a] of lines.entries())
