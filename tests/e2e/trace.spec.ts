@@ -41,6 +41,18 @@ for (const [name, size] of Object.entries(SIZES))
     await expect(dialog(lab).locator("h2")).toBeInViewport({ ratio: 1 });
   });
 
+test("rows have the program's ids, and the last step frames the entry that the reason names", async ({ lab }) => {
+  await dropTrace(lab, JSON.stringify({ ...JSON.parse(TRACE), node_ids: ["n1", "n2", "n3", "n4"], named_entry: [1, 2] }));
+  await expect(dialog(lab).locator(".row-name")).toHaveText(["n1", "n2", "n3"]);
+  await expect(dialog(lab).locator("[data-broken]")).toHaveCount(1);
+  const row = dialog(lab).locator("[data-row]").nth(1);
+  const frame = (await row.locator("[data-broken]").boundingBox())!;
+  const entry = (await row.getByText("x=70002").boundingBox())!;
+  expect([frame.x < entry.x, entry.x < frame.x + frame.width]).toEqual([true, true]);
+  await dialog(lab).locator('[data-step="1"]').click();
+  await expect(dialog(lab).locator("[data-broken]")).toHaveCount(0);
+});
+
 test("the page opens the trace that `raftarium open` serves", async ({ lab, page }) => {
   await page.route(/\/live\/feed$/, (route) => route.fulfill({ body: TRACE }));
   await page.goto("./?live=0123456789abcdef0123456789abcdef");

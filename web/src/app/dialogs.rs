@@ -90,7 +90,9 @@ impl App {
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
             Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),
-            Overlay::Trace(trace) => html! { <TracePage trace={trace.clone()} {onclose} /> },
+            Overlay::Trace(trace, labels) => {
+                html! { <TracePage trace={trace.clone()} labels={labels.clone()} {onclose} /> }
+            }
         }
     }
 }

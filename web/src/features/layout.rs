@@ -1,6 +1,7 @@
 //! Which parts of the page are open.
 
 use crate::browser;
+use crate::features::trace::Labels;
 use raft_tape::Trace;
 use std::rc::Rc;
 
@@ -70,7 +71,7 @@ pub enum Overlay {
     /// The gallery, optionally opened at a card.
     Gallery(Option<String>),
     /// A trace from `raftarium check`.
-    Trace(Rc<Trace>),
+    Trace(Rc<Trace>, Labels),
 }
 
 /// A tab of the side panel, or on a phone a sheet that slides over the stage.

@@ -8,6 +8,16 @@ use crate::features::request::Request;
 use raft_tape::Trace;
 use std::rc::Rc;
 
+/// The optional fields that a file has next to those of its [`Trace`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(default)]
+pub struct Labels {
+    /// What the program calls each node. Without these, the texts have letters and "you".
+    node_ids: Vec<String>,
+    /// The row and the index of the entry that the reason names.
+    named_entry: Option<(usize, u32)>,
+}
+
 /// Returns the request that shows a trace file. Not inlined, so that the page loads this code only when it is used.
 ///
 /// # Errors
@@ -17,9 +27,11 @@ pub fn open(bytes: &[u8]) -> Result<Request, String> {
         .ok()
         .filter(|text| text.len() <= Trace::BYTES_MAX);
     let json = text.and_then(|text| js_sys::JSON::parse(text.trim_start_matches('\u{feff}')).ok());
-    let trace = json.and_then(|json| serde_wasm_bindgen::from_value::<Trace>(json).ok());
-    let trace = trace
-        .filter(Trace::is_valid)
-        .ok_or_else(|| texts::UNREADABLE.to_owned())?;
-    Ok(Request::Open(Overlay::Trace(Rc::new(trace))))
+    let read = |json: wasm_bindgen::JsValue| {
+        let labels = serde_wasm_bindgen::from_value(json.clone()).ok()?;
+        let trace = serde_wasm_bindgen::from_value::<Trace>(json).ok()?;
+        trace.is_valid().then(|| Overlay::Trace(Rc::new(trace), labels))
+    };
+    let overlay = json.and_then(read).ok_or_else(|| texts::UNREADABLE.to_owned())?;
+    Ok(Request::Open(overlay))
 }

@@ -3,7 +3,7 @@
 use crate::browser::address;
 use crate::features::gallery::page::CardsPage;
 use crate::features::layout::is_compact;
-use crate::features::trace::texts;
+use crate::features::trace::{Labels, texts};
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::layout::count_as_f64;
 use crate::stage::svg::set;
@@ -17,11 +17,18 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct TraceProps {
     pub trace: Rc<Trace>,
+    pub labels: Labels,
     pub onclose: Callback<()>,
 }
 
 #[component]
-pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
+pub fn TracePage(
+    TraceProps {
+        trace,
+        labels,
+        onclose,
+    }: &TraceProps,
+) -> Html {
     // The last message is the proof.
     let chosen = use_state(|| usize::MAX);
     let selected = (*chosen).min(trace.steps.len().saturating_sub(1));
@@ -58,7 +65,7 @@ pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
             <div class="trace">
                 if let Some(step) = trace.steps.get(selected) {
                     <figure>
-                        { board(trace, step) }
+                        { board(trace, step, labels, selected + 1 == trace.steps.len()) }
                         <figcaption>{ if trace.is_exam { texts::EXAM_HELP } else { texts::CLUSTER } }</figcaption>
                     </figure>
                     <div ref={list} class="trace-steps" role="radiogroup" aria-label={texts::MESSAGES} lang="en">
@@ -86,17 +93,21 @@ pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
     }
 }
 
-fn board(trace: &Trace, step: &Step) -> Html {
+fn board(trace: &Trace, step: &Step, labels: &Labels, is_proof: bool) -> Html {
     let (width, pitch) = if is_compact() {
         (360.0, 30.0)
     } else {
         (600.0, 50.0)
     };
     let height = 26.0 + pitch * count_as_f64(step.rows.len());
-    let drawn = Thumbnail::of_trace(trace, step).draw(Rect::new(2.0, 0.0, width - 2.0, height - 2.0));
-    // The messages and the reason call the first node "you".
-    if let (true, Ok(Some(name))) = (trace.is_exam, drawn.query_selector(".row-name")) {
-        name.set_text_content(Some(texts::YOU));
+    let thumbnail = Thumbnail::of_trace(trace, step, labels.named_entry.filter(|_| is_proof));
+    let drawn = thumbnail.draw(Rect::new(2.0, 0.0, width - 2.0, height - 2.0));
+    let you = (trace.is_exam && labels.node_ids.is_empty()).then_some(texts::YOU);
+    for (row, id) in (thumbnail.rows().iter()).zip(labels.node_ids.iter().map(String::as_str).chain(you)) {
+        let Ok(Some(name)) = drawn.query_selector(&format!("[data-row={}] .row-name", row.head.name)) else {
+            continue;
+        };
+        name.set_text_content(Some(id));
         let (size, shift) = if is_compact() {
             ("9", "-2.5")
         } else {

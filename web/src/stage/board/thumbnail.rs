@@ -36,8 +36,8 @@ impl Thumbnail {
         Self { table, slots }
     }
 
-    /// The logs at a step of a trace. All steps have the same columns.
-    pub(crate) fn of_trace(trace: &Trace, step: &Step) -> Self {
+    /// The logs at a step of a trace. All steps have the same columns. `framed` is a row and an index.
+    pub(crate) fn of_trace(trace: &Trace, step: &Step, framed: Option<(usize, u32)>) -> Self {
         let cells = trace
             .steps
             .iter()
@@ -56,7 +56,7 @@ impl Thumbnail {
                 width: WIDE,
             }
         };
-        let table = Table {
+        let mut table = Table {
             columns: (0..slots).map(column).collect(),
             rows: (1..)
                 .zip(&step.rows)
@@ -64,6 +64,11 @@ impl Thumbnail {
                 .collect(),
             ..Table::default()
         };
+        if let Some((row, index)) = framed.filter(|(_, index)| *index >= first && index - first < slots)
+            && let Some(row) = table.rows.get_mut(row)
+        {
+            row.head.broken = Some(index.into());
+        }
         Self { table, slots }
     }
 
@@ -130,11 +135,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
         progress: None,
         behind: None,
         replaced: Vec::new(),
-        broken: row
-            .cells
-            .iter()
-            .find(|cell| cell.is_lost)
-            .map(|cell| cell.index.into()),
+        broken: None,
     };
     Row {
         head,
