@@ -2,9 +2,10 @@
 
 use crate::exam::commits::Commits;
 use crate::exam::copies::NodeCopies;
+use crate::exam::experiments::{Differences, leader_counts};
 use crate::exam::peer::Peer;
-use crate::exam::script::{Behaviour, Line, Send, Step};
-use crate::json::printable;
+use crate::exam::script::{Behaviour, ExpectedReply, Line, Send, Step};
+use crate::json::{printable, set};
 use crate::message::{Endpoint, Entry, Kind, Meaning, Request, WRITE_VALUES, prefix};
 use crate::nodes::{Launch, Problem};
 use crate::probe::Reaction;
@@ -70,6 +71,26 @@ pub(super) struct Attempt<'a> {
     pub(super) pauses: Vec<Duration>,
     /// The `type` or the receiver of a message that the node may be waiting for an answer to.
     pub(super) unanswered: Option<String>,
+    /// The terms in which the node has asked for votes.
+    pub(super) campaigns: BTreeSet<i64>,
+    /// The script's latest request, and the event of its reply.
+    pub(super) last_send: Send,
+    pub(super) last_reply: Option<usize>,
+    /// The events of the requests whose missing reply was taken for a refusal.
+    pub(super) ignored: Vec<usize>,
+    /// The program answers even what it refuses, so a missing reply is only slow.
+    pub(super) is_patient: bool,
+    /// Timing may have helped the node to pass.
+    pub(super) may_be_lucky: bool,
+    /// The guesses that the node has coped with.
+    pub(super) harmless: BTreeSet<String>,
+    /// How a success of the node differs from one that surely confirms the whole append.
+    pub(super) unusual_success: Differences,
+    /// A peer confirms the write once, with these fields, and falls silent.
+    pub(super) changes_to_confirmation: Option<Differences>,
+    /// The previous step was a write.
+    pub(super) has_just_written: bool,
+    conflicts: Vec<Sample>,
 }
 
 impl<'a> Attempt<'a> {
@@ -101,10 +122,36 @@ impl<'a> Attempt<'a> {
             has_inferred_hints: false,
             pauses: Vec::new(),
             unanswered: None,
+            campaigns: BTreeSet::new(),
+            last_send: Send::HEARTBEAT,
+            last_reply: None,
+            ignored: Vec::new(),
+            is_patient: spelling.has(Ability::Adapter),
+            may_be_lucky: false,
+            harmless: BTreeSet::new(),
+            unusual_success: Vec::new(),
+            changes_to_confirmation: None,
+            has_just_written: false,
+            conflicts: Vec::new(),
         }
     }
 
     pub(super) fn run(&mut self, script: &[Line]) -> Result<(), StopReason> {
+        match self.run_steps(script) {
+            Ok(()) | Err(StopReason::Passed) => self.check_silences(),
+            Err(stop @ StopReason::Wrong(_)) if !self.unusual_success.is_empty() => {
+                let unusual = std::mem::take(&mut self.unusual_success);
+                if leader_counts(self.launch, self.spelling, unusual)? {
+                    Err(stop)
+                } else {
+                    Ok(())
+                }
+            }
+            other => other,
+        }
+    }
+
+    fn run_steps(&mut self, script: &[Line]) -> Result<(), StopReason> {
         self.wire.start(TESTED_NODE)?;
         if script.first().is_some_and(|line| line.step == Step::LateInit) {
             self.let_time_pass(3 * self.spelling.timeout)?;
@@ -113,15 +160,24 @@ impl<'a> Attempt<'a> {
         for (number, line) in script.iter().enumerate() {
             self.line = number;
             self.step(&line.step)?;
+            self.has_just_written = line.step == Step::Write;
+            if line.step.is_positive() {
+                self.harmless.clone_from(&self.guessed);
+            }
         }
-        Ok(())
+        match script.last().map(|line| &line.step) {
+            Some(&Step::Send(peer, send)) if send.expected == ExpectedReply::No => {
+                self.require_refusal(peer, send)
+            }
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn init(&mut self, state: &Value) -> Result<(), StopReason> {
         for number in self.wire.init(&[TESTED_NODE], state)? {
             self.observe(number)?;
         }
-        Ok(())
+        self.finish_start()
     }
 
     /// Returns the real term for a term of the script. A new one is above all that the node has used.
@@ -223,6 +279,9 @@ impl<'a> Attempt<'a> {
         if request.kind != Kind::PreVote {
             self.own_term = self.own_term.max(request.term);
         }
+        if request.kind == Kind::Vote {
+            self.campaigns.insert(request.term);
+        }
         let peer = &mut self.peers[to];
         let grants_pre_vote = self.grants_pre_votes && request.kind == Kind::PreVote;
         let Some(case) = peer
@@ -271,8 +330,11 @@ impl<'a> Attempt<'a> {
                 self.has_inferred_hints = true;
                 return Ok(written);
             };
+            self.conflicts
+                .extend((sample.case == ReplyCase::Conflict).then(|| sample.clone()));
             let before = self.wire.now();
-            let reaction = copies.reaction_to(self.launch, spelling, self.peers.len(), sample)?;
+            let reaction =
+                copies.reaction_to(self.launch, spelling, self.peers.len(), sample, &self.conflicts)?;
             self.pauses.push(self.wire.now() - before);
             match reaction {
                 Reaction::Reply(body) => {
@@ -306,6 +368,15 @@ impl<'a> Attempt<'a> {
         }
         let request = &sample.request;
         if sample.case == ReplyCase::Accepted && request.kind == Kind::Append {
+            if let Some(changes) = self
+                .changes_to_confirmation
+                .take_if(|_| request.has_value(self.written))
+            {
+                for (pointer, value) in changes {
+                    set(&mut written.body, &pointer, value);
+                }
+                self.peers[sample.from].set_behaviour(Behaviour::Silent);
+            }
             (self.commits).confirm(
                 sample.from,
                 request.term,
@@ -317,6 +388,9 @@ impl<'a> Attempt<'a> {
         let sent = self.send(sample.from, written, is_late);
         if let Meaning::Reply(reply) = &mut self.wire.transcript.events[sent].meaning {
             (reply.request, reply.is_paired) = (number, true);
+            if reply.term.is_none() && sample.term > request.term {
+                self.guessed.insert("a reply with a term".to_owned());
+            }
         }
         Ok(())
     }

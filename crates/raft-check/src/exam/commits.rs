@@ -81,13 +81,20 @@ impl Commits {
             0 => "nothing is known to be committed".to_owned(),
             index => format!("only entries up to {index} are known to be committed"),
         };
+        // The latest write of an entry stands for the others.
+        let is_batched = |value| {
+            let mut requests = transcript.events.iter().filter_map(|event| event.request());
+            requests.any(|request| request.batched.contains(&value))
+        };
         let wrong = match transcript.events[number].meaning {
             Meaning::Request(ref request) => (request.commit.filter(|commit| *commit > self.index))
                 .map(|commit| format!("You announced commit index {commit}, but {known}.")),
             Meaning::Answer(asked, Answer::Written) => match transcript.events[asked].meaning {
-                Meaning::Write(value) if self.index_of(value).is_none() => Some(format!(
-                    "You confirmed the write of {value} to its client, but its entry is not committed."
-                )),
+                Meaning::Write(value) if self.index_of(value).is_none() && !is_batched(value) => {
+                    Some(format!(
+                        "You confirmed the write of {value} to its client, but its entry is not committed."
+                    ))
+                }
                 _ => None,
             },
             Meaning::Restored(index) => {

@@ -8,25 +8,38 @@ use crate::spelling::{Sample, Spelling};
 
 /// The limit for one exam.
 const NODE_COPIES_MAX: usize = 60;
+/// A follower may delete entries when it refuses, so its next reply to the same request can differ.
+const DELIVERIES_MAX: usize = 4;
 
 /// What copies have replied so far. Each costs a process, so all attempts at an exam share them.
 #[derive(Default)]
-pub(super) struct NodeCopies(Vec<(Sample, Reaction)>);
+pub(super) struct NodeCopies(Vec<(Sample, usize, Reaction)>);
 
 impl NodeCopies {
+    /// `conflicts` are the requests that peers have refused for a conflict so far, with this one.
     pub(super) fn reaction_to(
         &mut self,
         launch: &dyn Launch,
         spelling: &Spelling,
         nodes: usize,
         sample: &Sample,
+        conflicts: &[Sample],
     ) -> Result<Reaction, Problem> {
-        let Some((known, reaction)) = self.0.iter().find(|(known, _)| is_equivalent(known, sample)) else {
+        let deliveries = conflicts
+            .iter()
+            .filter(|known| is_equivalent(known, sample))
+            .count()
+            .clamp(1, DELIVERIES_MAX);
+        let Some((known, _, reaction)) = self
+            .0
+            .iter()
+            .find(|(known, count, _)| *count == deliveries && is_equivalent(known, sample))
+        else {
             if self.0.len() == NODE_COPIES_MAX {
                 return Ok(Reaction::Unusable);
             }
-            let reaction = probe_node_copy(launch, spelling, nodes, sample)?;
-            self.0.push((sample.clone(), reaction.clone()));
+            let reaction = probe_node_copy(launch, spelling, nodes, sample, deliveries)?;
+            self.0.push((sample.clone(), deliveries, reaction.clone()));
             return Ok(reaction);
         };
         let mut reaction = reaction.clone();

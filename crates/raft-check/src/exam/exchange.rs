@@ -1,11 +1,13 @@
 //! Sends a peer's request to the node, and judges its reply.
 
 use crate::exam::attempt::{Attempt, StopReason, TESTED_NODE};
+use crate::exam::experiments::{Differences, differences};
 use crate::exam::script::{ExpectedReply, Send};
 use crate::exam::steps::{StepResult, name, wrong};
-use crate::json::parts;
+use crate::json::{self, parts};
 use crate::message::{Kind, Reply, Request, length, prefix, term_at};
-use crate::spelling::{ReplyCase, Sample, Spelling};
+use crate::spelling::{Ability, ReplyCase, Sample, Spelling};
+use crate::wire::Event;
 use std::time::Duration;
 
 /// How long the node has to answer a request.
@@ -90,11 +92,37 @@ impl Attempt<'_> {
         self.spelling.may_skip_reply(&self.request(peer, send))
     }
 
+    /// Silence is no refusal if the node is just as silent when it accepts.
+    pub(super) fn require_refusal(&self, peer: usize, send: Send) -> StepResult {
+        if self.last_reply.is_none() && self.may_skip(peer, send) {
+            let text = "Your followers answer no heartbeat, so a refusal does not show. Let them answer, as Figure 2 says.";
+            return Err(StopReason::Unclear(text.to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Returns whether the script means a peer to be in an old term.
+    fn is_stale(&self, peer: usize) -> bool {
+        self.peers[peer].term < self.last_term_mapping().1
+    }
+
     /// Sends a request, and returns the reply with its event.
     fn call(&mut self, peer: usize, send: Send) -> Result<Option<(usize, Reply)>, StopReason> {
         let first = self.wire.transcript.events.len();
+        let is_optional = send.may_ignore || self.is_stale(peer);
+        let can_pass_silently = is_optional
+            || matches!(
+                send.expected,
+                ExpectedReply::No | ExpectedReply::YesOrPassOnRefusal
+            );
         let limits = match send.expected {
             _ if self.may_skip(peer, send) => [self.spelling.timeout / 8; 2],
+            _ if can_pass_silently && self.is_patient => [OPTIONAL_ANSWER_TIMEOUT, ANSWER_TIMEOUT],
+            // The exam must go on before the node's timer fires.
+            _ if is_optional => [self.spelling.timeout / 8; 2],
+            ExpectedReply::No | ExpectedReply::Any if send.kind == Kind::Vote && !self.is_patient => {
+                [self.spelling.timeout / 6; 2]
+            }
             // A node that has a leader may ignore a vote request.
             ExpectedReply::Yes if send.kind == Kind::Vote => {
                 [OPTIONAL_ANSWER_TIMEOUT, OPTIONAL_ANSWER_TIMEOUT]
@@ -102,8 +130,9 @@ impl Attempt<'_> {
             ExpectedReply::Yes => [OPTIONAL_ANSWER_TIMEOUT, ANSWER_TIMEOUT],
             _ => [OPTIONAL_ANSWER_TIMEOUT / 2, OPTIONAL_ANSWER_TIMEOUT / 2],
         };
+        let mut sent = Vec::new();
         for limit in limits {
-            self.ask(peer, send)?;
+            sent.push(self.ask(peer, send)?);
             let found = self.wait(limit, |_, event| {
                 event.reply().is_some_and(|reply| reply.request >= first)
             })?;
@@ -115,16 +144,68 @@ impl Attempt<'_> {
                     .map(|reply| (number, reply.clone())));
             }
         }
+        if can_pass_silently && !self.may_skip(peer, send) {
+            // In the lab, a handler that returns has replied.
+            if self.spelling.has(Ability::Adapter) {
+                return Err(self.no_answer(peer, &self.request(peer, send)));
+            }
+            self.ignored.extend(sent);
+        }
         Ok(None)
     }
 
-    pub(super) fn exchange(&mut self, peer: usize, send: Send) -> StepResult {
-        let known_term = self.sent_term.max(self.own_term);
+    fn no_answer(&self, peer: usize, request: &Request) -> StopReason {
+        let text = format!(
+            "Your node did not answer {}'s {} ({request}). Look for a deadlock",
+            name(peer),
+            noun(request)
+        );
+        StopReason::Unclear(self.wire.with_stderr(TESTED_NODE, text))
+    }
+
+    pub(super) fn exchange(&mut self, peer: usize, mut send: Send) -> StepResult {
+        if self.spelling.takes_one_entry && send.kind == Kind::Append && send.expected != ExpectedReply::No {
+            let request = self.request(peer, send);
+            for index in request.index + 1..request.end() {
+                self.exchange_one(
+                    peer,
+                    Send {
+                        upto: Some(index),
+                        commit: send.commit.min(index),
+                        ..send
+                    },
+                )?;
+                send.after = Some(index);
+            }
+        }
+        self.exchange_one(peer, send)
+    }
+
+    /// Returns whether an append replaces an entry that the node may have.
+    fn replaces_entry(&self, request: &Request) -> bool {
+        let requests = self.wire.transcript.events.iter().filter_map(Event::request);
+        requests.flat_map(Request::numbered).any(|(index, old)| {
+            request
+                .numbered()
+                .any(|(at, new)| at == index && new.term != old.term)
+        })
+    }
+
+    /// Sends a request as often as a correct node may need it, and returns the last reply.
+    fn call_until_handled(&mut self, peer: usize, send: Send) -> Result<Option<(usize, Reply)>, StopReason> {
+        let (term, known_term) = (self.peers[peer].term, self.sent_term.max(self.own_term));
+        let has_old_term =
+            |(_, reply): &(usize, Reply)| reply.term < Some(term) && reply.is_success != Some(true);
         let mut reply = self.call(peer, send)?;
-        let term = self.peers[peer].term;
-        let is_ignored = reply
-            .as_ref()
-            .is_none_or(|(_, reply)| reply.is_success == Some(false) && reply.term < Some(term));
+        if term > known_term && reply.as_ref().is_some_and(has_old_term) {
+            // A node may only adopt a newer term, and leave the rest to the sender's next attempt.
+            reply = self.call(peer, send)?;
+        }
+        let is_ignored = reply.as_ref().is_none_or(has_old_term);
+        if is_ignored && send.may_ignore {
+            self.not_lead(term)?;
+            return Err(StopReason::Passed);
+        }
         if send.kind == Kind::Vote && is_ignored && term > known_term {
             // A node may stay loyal to its leader until its own timeout (dissertation §4.2.3).
             self.wait_for_request(self.spelling.overdue(), |request| !request.kind.is_from_leader())?;
@@ -134,28 +215,29 @@ impl Attempt<'_> {
             self.set_peer(peer, last_script_term, None);
             reply = self.call(peer, send)?;
         }
-        if send.kind != Kind::Vote
-            && term > known_term
-            && reply
-                .as_ref()
-                .is_some_and(|(_, reply)| reply.term < Some(term) && reply.is_success != Some(true))
+        let is_refused = reply
+            .as_ref()
+            .is_some_and(|(_, reply)| reply.is_success == Some(false));
+        if is_refused && send.expected == ExpectedReply::Yes && self.replaces_entry(&self.request(peer, send))
         {
-            // A node may only adopt a newer term, and leave the rest to the leader's next attempt.
+            // A node may only delete the conflict, and accept the next attempt.
             reply = self.call(peer, send)?;
         }
-        let (request, is_current) = (self.request(peer, send), self.peers[peer].term >= known_term);
+        Ok(reply)
+    }
+
+    fn exchange_one(&mut self, peer: usize, send: Send) -> StepResult {
+        let known_term = self.sent_term.max(self.own_term);
+        let reply = self.call_until_handled(peer, send)?;
+        (self.last_send, self.last_reply) = (send, reply.as_ref().map(|(number, _)| *number));
+        let (request, is_current) = (self.request(peer, send), !self.is_stale(peer));
         let is_newer_term = |term: i64| term > request.term || (term == request.term && term > known_term);
         let has_later_term = reply
             .as_ref()
             .is_some_and(|(_, reply)| reply.term > Some(request.term));
-        let what = match request.kind {
-            Kind::Vote => "vote request",
-            Kind::Append if !request.entries.is_empty() => "append",
-            Kind::Snapshot => "snapshot",
-            _ => "heartbeat",
-        };
-        // A refusal with a later term is never wrong.
-        let is_outdated = has_later_term || is_newer_term(self.own_term) && self.own_term > known_term;
+        let what = noun(&request);
+        // A refusal with a later term is never wrong, and shows nothing.
+        let is_outdated = has_later_term || is_newer_term(self.own_term);
         if is_current && is_outdated
             || send.expected == ExpectedReply::Yes && (has_later_term || self.own_term > request.term)
         {
@@ -167,13 +249,7 @@ impl Attempt<'_> {
         let Some((number, reply)) = reply else {
             return match send.expected {
                 _ if self.may_skip(peer, send) => Ok(()),
-                ExpectedReply::Yes => Err(StopReason::Unclear(self.wire.with_stderr(
-                    TESTED_NODE,
-                    format!(
-                        "Your node did not answer {}'s {what} ({request}). Look for a deadlock",
-                        name(peer)
-                    ),
-                ))),
+                ExpectedReply::Yes => Err(self.no_answer(peer, &request)),
                 ExpectedReply::YesOrPassOnRefusal => Err(StopReason::Passed),
                 ExpectedReply::No | ExpectedReply::Any => Ok(()),
             };
@@ -204,13 +280,40 @@ impl Attempt<'_> {
             }
             (ExpectedReply::No, true) => wrong(format!("You {yes} {}'s {what}.", name(peer))),
             (ExpectedReply::YesOrPassOnRefusal, false) => Err(StopReason::Passed),
-            (ExpectedReply::YesOrPassOnRefusal, true) if what == "append" && !self.confirms_all(peer, request, number, &reply) => Err(StopReason::Passed),
-            _ => Ok(()),
+            (ExpectedReply::YesOrPassOnRefusal, true) if what == "append" => {
+                self.unusual_success = self.compare_success(peer, request, number, &reply);
+                Ok(())
+            }
+            _ => {
+                self.unusual_success.clear();
+                Ok(())
+            }
         }
     }
 
-    /// Returns whether a reply is the one with which the node confirms all entries of an append.
-    fn confirms_all(&mut self, peer: usize, request: Request, number: usize, reply: &Reply) -> bool {
+    /// The reply to a request from an old term must have the node's term, in whatever field.
+    pub(super) fn check_reply_term(&mut self) -> StepResult {
+        self.proof_event = self.last_reply;
+        let event = self.last_reply.map(|number| self.wire.event(number));
+        let Some((event, reply)) = event.and_then(|event| Some((event, event.reply()?))) else {
+            return Ok(());
+        };
+        let (_, term) = self.last_term_mapping();
+        let has_term =
+            |(pointer, value): &json::Part<'_>| pointer != "/msg_id" && json::number(value) == Some(term);
+        match reply.term {
+            _ if reply.term >= Some(term) || parts(&event.body()).iter().any(has_term) => Ok(()),
+            Some(told) => wrong(format!(
+                "Your reply has term {told}, but you had seen term {term}."
+            )),
+            None => Err(StopReason::Unclear(
+                "Your reply to a request from an old term has no term. Put your term into it.".to_owned(),
+            )),
+        }
+    }
+
+    /// Compares a reply with the one with which the node confirms all entries of an append.
+    fn compare_success(&self, peer: usize, request: Request, number: usize, reply: &Reply) -> Differences {
         let sample = Sample {
             from: TESTED_NODE,
             to: peer,
@@ -221,15 +324,20 @@ impl Attempt<'_> {
             commit: request.commit.unwrap_or(0),
             request,
         };
-        let Some(expected_reply) = self.spelling.writer.reply(&self.spelling.reader, &sample) else {
-            return false;
-        };
-        let body = self.wire.event(number).body();
-        let is_equivalent = |a, b: &serde_json::Value| {
-            (parts(a).iter()).all(|(pointer, value)| {
-                value.is_object() || pointer == "/msg_id" || b.pointer(pointer) == Some(value)
-            })
-        };
-        is_equivalent(&expected_reply.body, &body) && is_equivalent(&body, &expected_reply.body)
+        let usual = self
+            .spelling
+            .writer
+            .reply(&self.spelling.reader, &sample)
+            .map(|usual| usual.body);
+        differences(&usual.unwrap_or_default(), &self.wire.event(number).body())
+    }
+}
+
+const fn noun(request: &Request) -> &'static str {
+    match request.kind {
+        Kind::Vote => "vote request",
+        Kind::Append if !request.entries.is_empty() => "append",
+        Kind::Snapshot => "snapshot",
+        _ => "heartbeat",
     }
 }

@@ -1,6 +1,6 @@
 //! Checks what the lab's `GetState` and `Start` return.
 
-use crate::exam::attempt::Attempt;
+use crate::exam::attempt::{Attempt, StopReason};
 use crate::exam::steps::{GRACE_PERIOD, StepResult, wrong};
 use crate::json::number;
 use crate::message::Meaning;
@@ -31,6 +31,7 @@ impl Attempt<'_> {
 
     pub(super) fn check_start(&mut self, must_lead: bool) -> StepResult {
         self.let_time_pass(GRACE_PERIOD)?;
+        let is_answered = self.wait_for_answer(self.spelling.observation_time())?.is_some();
         let (events, written) = (&self.wire.transcript.events, self.written);
         let started = events
             .iter()
@@ -55,6 +56,9 @@ impl Attempt<'_> {
             .map(|(number, ..)| number)
             .max(applied.map(|(number, _)| number));
         match (started, applied, entry) {
+            (None, ..) if must_lead || !is_answered => Err(StopReason::Unclear(
+                "Start did not return. Look for a deadlock.".to_owned(),
+            )),
             (Some(_), ..) if !must_lead => wrong("Start returned true at a follower."),
             (Some((_, index, _)), Some((_, applied)), _) if index != applied => wrong(format!(
                 "Start returned index {index}, but you applied the command at index {applied}."

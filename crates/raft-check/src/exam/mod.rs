@@ -3,11 +3,19 @@
 mod attempt;
 mod commits;
 mod copies;
+mod evidence;
 mod exchange;
+mod experiments;
 mod lab_calls;
 mod peer;
+mod repeats;
+mod roles;
 mod script;
 mod steps;
+mod table;
+
+pub(crate) use experiments::takes_one_entry;
+pub(crate) use repeats::name_each_bug_once;
 
 use crate::exam::attempt::{Attempt, StopReason};
 use crate::exam::copies::NodeCopies;
@@ -19,21 +27,22 @@ use crate::spelling::{Ability, Spelling};
 use crate::trace::{self, Evidence};
 use serde::Deserialize;
 
-const ATTEMPTS_MAX: usize = 7;
+const ATTEMPTS_MAX: usize = 9;
 /// How often a wrong message must be seen, and how often an overdue one must be missed.
 const WRONG_ATTEMPTS_MIN: usize = 2;
 const OVERDUE_ATTEMPTS_MIN: usize = 3;
 
-const EXAM_FILES: [&str; 6] = [
+const EXAM_FILES: [&str; 7] = [
     include_str!("../../exams/elections.toml"),
     include_str!("../../exams/replication.toml"),
     include_str!("../../exams/commit.toml"),
     include_str!("../../exams/reads.toml"),
     include_str!("../../exams/restarts.toml"),
     include_str!("../../exams/snapshots.toml"),
+    include_str!("../../exams/table.toml"),
 ];
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 pub(crate) struct Exam {
     #[serde(flatten)]
     pub(crate) rule: Rule,
@@ -47,10 +56,20 @@ pub(crate) struct Exam {
     /// The exam is about the hints in replies, so copies of the program write them from the first attempt on.
     #[serde(default)]
     real_replies: bool,
-    #[serde(deserialize_with = "script::parse")]
+    /// A wrong timer passes now and then, so one attempt is not enough.
+    #[serde(default)]
+    twice: bool,
+    /// Instead of a script, it has the cells of this message.
+    table: Option<table::Message>,
+    /// For a cell, a sentence that names it.
+    #[serde(skip)]
+    situation: Option<String>,
+    #[serde(default, deserialize_with = "script::deserialize")]
     script: Vec<Line>,
     /// Why a failure is wrong.
+    #[serde(default)]
     why: String,
+    #[serde(default)]
     hint: String,
 }
 
@@ -59,6 +78,8 @@ pub(crate) struct Outcome {
     pub(crate) finding: Finding,
     /// A simpler exam that may fail for the same reason, and what the node has done in this one.
     pub(crate) simpler_exam: Option<(String, String)>,
+    /// The same for exams or topics that count only if they are part of the check.
+    overlap: Option<(Vec<String>, String)>,
 }
 
 impl From<Finding> for Outcome {
@@ -66,6 +87,7 @@ impl From<Finding> for Outcome {
         Self {
             finding,
             simpler_exam: None,
+            overlap: None,
         }
     }
 }
@@ -93,33 +115,123 @@ impl Exam {
         let mut needs: Vec<_> = (self.script.iter())
             .flat_map(|line| line.step.needs())
             .chain(self.needs.clone())
+            .chain(self.cells().flat_map(|cell| cell.needs()))
             .collect();
         let asks_for_vote = |line: &Line| matches!(line.step, Step::Send(_, send) if send.kind == Kind::Vote);
         if needs.contains(&Ability::Replicates) && self.script.iter().any(asks_for_vote) {
             needs.push(Ability::NamesLastEntry);
         }
         needs.sort();
+        needs.dedup();
         needs
     }
 
-    /// Gives the exam until its result is clear. Timing may disturb an attempt, and a failure must repeat to count.
+    pub(crate) const fn is_table(&self) -> bool {
+        self.table.is_some()
+    }
+
+    fn cells(&self) -> impl Iterator<Item = Self> {
+        self.table
+            .into_iter()
+            .flat_map(table::Message::cells)
+            .map(|cell| Self {
+                nodes: cell.nodes,
+                table: None,
+                situation: Some(cell.situation),
+                script: script::parse(&cell.script).expect("the table is part of this crate"),
+                ..self.clone()
+            })
+    }
+
     pub(crate) fn run_attempts(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
+        if self.is_table() {
+            return self.run_cells(launch, spelling);
+        }
+        let outcome = self.run_script(launch, spelling)?;
+        if outcome.finding.verdict == Verdict::Broken
+            && self.script.iter().any(|line| line.step == Step::Restart)
+        {
+            let mut control = self.without_restarts().run_script(launch, spelling)?;
+            if control.finding.verdict == Verdict::Broken {
+                let causes = [
+                    "elections",
+                    "replication",
+                    "install-snapshot",
+                    "append-into-snapshot",
+                    "follower-applies",
+                ];
+                control.overlap = Some((causes.map(str::to_owned).into(), control.finding.reason.clone()));
+                return Ok(control);
+            }
+        }
+        Ok(outcome)
+    }
+
+    /// If the node fails this too, its persistence is not to blame.
+    fn without_restarts(&self) -> Self {
+        let lines = self.script.iter().filter(|line| line.step != Step::Restart);
+        Self {
+    rule: Rule { title: "The state must be right before a restart".to_owned(), card: None, ..self.rule.clone() },
+    script: lines.map(|line| Line { why: None, hint: None, ..line.clone() }).collect(),
+    why: "That happens without a restart, too.".to_owned(),
+    hint: "Your state is already wrong in memory. See how these messages change your term, vote and log.".to_owned(),
+    ..self.clone()
+  }
+    }
+
+    /// Returns the first cell that is broken, or else the first that was not passed.
+    fn run_cells(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
+        let mut doubt = None;
+        for cell in self.cells() {
+            let outcome = cell.run_script(launch, spelling)?;
+            match outcome.finding.verdict {
+                Verdict::Passed => {}
+                Verdict::Broken => return Ok(outcome),
+                // What keeps two cells from their point would hold up the others as long.
+                _ if doubt.is_some() => break,
+                _ => doubt = Some(outcome),
+            }
+        }
+        Ok(doubt.unwrap_or_else(|| Finding::new(&self.rule, Verdict::Passed, "").into()))
+    }
+
+    /// Runs the script until its result is clear. Timing may disturb an attempt, so a failure must repeat to count, and
+    /// so must a pass that follows one.
+    fn run_script(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
+        let (mut passes, mut is_chancy, mut is_patient) = (0, self.twice, false);
         let (mut wrong, mut overdue_count, mut unclear) = (0, 0, 0);
         let (mut doubt, mut copies) = (String::new(), NodeCopies::default());
         for number in 1..=ATTEMPTS_MAX {
-            let copies = (number > 1 || self.real_replies).then_some(&mut copies);
-            let mut attempt = Attempt::new(launch, spelling, self.nodes, copies);
+            let peers = (number > 1 || self.real_replies).then_some(&mut copies);
+            let mut attempt = Attempt::new(launch, spelling, self.nodes, peers);
+            attempt.is_patient |= is_patient;
             let stop = attempt.run(&self.script).err().unwrap_or(StopReason::Passed);
             let line = &self.script[attempt.line];
+            is_patient = attempt.is_patient;
             // A node that does not campaign has said nothing about its log.
             let is_judged =
                 line.is_judged && !(line.step.reveals_log_end() && matches!(stop, StopReason::Overdue(_)));
             let was_slow = attempt.pauses.iter().any(|pause| *pause > spelling.timeout / 2);
             match stop {
-                StopReason::Passed if wrong == 0 => {
-                    return Ok(Finding::new(&self.rule, Verdict::Passed, "").into());
-                }
-                StopReason::Passed => {}
+                StopReason::Passed => match self.doubt_about_pass(&attempt) {
+                    Some(_) if attempt.has_inferred_hints => {}
+                    Some(text) => {
+                        (doubt, unclear) = (text, unclear + 1);
+                        if unclear == 2 {
+                            break;
+                        }
+                        drop(attempt);
+                        copies = NodeCopies::default();
+                    }
+                    None => {
+                        passes += 1;
+                        let luck =
+                            usize::from(is_chancy || attempt.may_be_lucky).max(2 * overdue_count + unclear);
+                        if wrong == 0 && passes > luck {
+                            return Ok(Finding::new(&self.rule, Verdict::Passed, "").into());
+                        }
+                    }
+                },
                 StopReason::Problem(Problem::Flood(text)) | StopReason::Unclear(text) => {
                     (doubt, unclear) = (trace::sentence(&text), unclear + 1);
                     if unclear == 2 {
@@ -128,15 +240,16 @@ impl Exam {
                 }
                 StopReason::Problem(problem) if !matches!(problem, Problem::Exit(_)) => return Err(problem),
                 // The checker may have caused that with a reply that the program would never send.
-                _ if attempt.has_inferred_hints => {}
+                _ if attempt.has_inferred_hints => is_chancy = true,
                 StopReason::TimerInterfered(text) => {
                     let advice = if self.follows_restart(attempt.line) {
+                        is_chancy = true;
                         "After a restart, wait for a whole election timeout before you campaign."
                     } else {
                         "See what resets your election timer, and what ends your leadership."
                     };
                     doubt = format!(
-                        "{text}. No attempt of {ATTEMPTS_MAX} got further. {advice} If the machine is busy, use `--jobs 1`."
+                        "{text}. Too few of {ATTEMPTS_MAX} attempts got further. {advice} If the machine is busy, use `--jobs 1`."
                     );
                 }
                 StopReason::Overdue(text) if was_slow => {
@@ -181,6 +294,15 @@ impl Exam {
         Ok(Finding::new(&self.rule, Verdict::CannotTell, doubt).into())
     }
 
+    /// A node that cannot read a message refuses it, and commits nothing.
+    fn doubt_about_pass(&self, attempt: &Attempt<'_>) -> Option<String> {
+        let last = self.script.iter().rfind(|line| line.is_judged)?;
+        let doubt = describe_guesses(attempt.guessed.difference(&attempt.harmless))?;
+        last.step
+            .is_negative()
+            .then(|| format!("You did nothing wrong. {doubt}"))
+    }
+
     /// Returns whether the node has restarted right before a line.
     fn follows_restart(&self, line: usize) -> bool {
         let mut steps = self.script[..line].iter().map(|line| &line.step);
@@ -200,6 +322,7 @@ impl Exam {
         finding.trace = None;
         Outcome {
             finding,
+            overlap: None,
             simpler_exam: simpler_exam
                 .filter(|name| *name != self.rule.name)
                 .map(|name| (name.to_owned(), what.to_owned())),
@@ -231,18 +354,29 @@ impl Exam {
             Verdict::Broken,
             format!("A correct cluster can send these messages. {what}"),
         );
-        self.downgrade_if_guessed(attempt, finding, &what).into()
+        Outcome {
+            finding: self.downgrade_if_guessed(attempt, finding, &what),
+            simpler_exam: None,
+            overlap: self.situation.as_ref().map(|_| (Vec::new(), what)),
+        }
     }
 
     fn broken_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
         let line = &self.script[attempt.line];
+        let mut hint = line.hint.as_ref().unwrap_or(&self.hint).clone();
+        if self.script[..attempt.line]
+            .iter()
+            .any(|line| line.step == Step::Restart)
+        {
+            hint += " If you do, see whether your start loads all of the state, and overwrites none of it afterwards.";
+        }
+        let mut reason = append_sentence(&what, line.why.as_ref().unwrap_or(&self.why));
+        if let Some(situation) = &self.situation {
+            reason = format!("{situation} {reason}");
+        }
         let finding = Finding {
-            hint: Some(line.hint.as_ref().unwrap_or(&self.hint).clone()),
-            ..Finding::new(
-                &self.rule,
-                Verdict::Broken,
-                append_sentence(&what, line.why.as_ref().unwrap_or(&self.why)),
-            )
+            hint: Some(hint),
+            ..Finding::new(&self.rule, Verdict::Broken, reason)
         };
         let finding = self.downgrade_if_guessed(attempt, finding, &what);
         let simpler_exam = self
@@ -252,30 +386,16 @@ impl Exam {
         let simpler_exam =
             simpler_exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
         Outcome {
+            overlap: self.situation.as_ref().map(|_| (line.like.clone(), what.clone())),
             simpler_exam: simpler_exam.map(|name| (name.to_owned(), what)),
             finding,
         }
     }
 
     fn downgrade_if_guessed(&self, attempt: &Attempt<'_>, mut finding: Finding, what: &str) -> Finding {
-        let (fields, others): (Vec<_>, Vec<_>) = attempt
-            .guessed
-            .iter()
-            .cloned()
-            .partition(|name| name.starts_with('`'));
-        let doubt = match (fields.join(", "), others.join(", ")) {
-            (fields, _) if !fields.is_empty() => format!(
-                "But the checker had to guess {fields} in its own messages. If the receiver does not use such a field, list \
-                 it under `ignore` in a mapping."
-            ),
-            (_, others) if !others.is_empty() => format!(
-                "But the checker had to guess {others}, because your nodes showed none that follows Figure 2. If an \
-                 exam on followers is broken (`--only replication`), fix that first. Otherwise, let followers answer \
-                 every append, even a heartbeat, as Figure 2 says."
-            ),
-            _ => return self.with_evidence(attempt, finding),
-        };
-        (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(what, &doubt));
+        if let Some(doubt) = describe_guesses(attempt.guessed.iter()) {
+            (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(what, &doubt));
+        }
         self.with_evidence(attempt, finding)
     }
 
@@ -289,6 +409,22 @@ impl Exam {
         };
         evidence.attach(finding)
     }
+}
+
+fn describe_guesses<'a>(guessed: impl Iterator<Item = &'a String>) -> Option<String> {
+    let (fields, others): (Vec<_>, Vec<_>) = guessed.cloned().partition(|name| name.starts_with('`'));
+    Some(match (fields.join(", "), others.join(", ")) {
+        (fields, _) if !fields.is_empty() => format!(
+            "But the checker had to guess {fields} in its own messages. If the receiver does not use such a field, list \
+             it under `ignore` in a mapping."
+        ),
+        (_, others) if !others.is_empty() => format!(
+            "But the checker had to guess {others}, because your nodes showed none that follows Figure 2. If an \
+             exam on followers is broken (`--only replication`), fix that first. Otherwise, let followers answer \
+             every append, even a heartbeat, as Figure 2 says."
+        ),
+        _ => return None,
+    })
 }
 
 /// Adds a sentence to a text that may end with lines from standard error.

@@ -3,6 +3,7 @@
 use crate::exam::script::Behaviour;
 use crate::message::{Entry, Kind, Request, prefix, term_at};
 use crate::spelling::{ReplyCase, Sample};
+use std::collections::BTreeSet;
 
 #[derive(Default)]
 pub(super) struct Peer {
@@ -13,7 +14,9 @@ pub(super) struct Peer {
     pub(super) votes: Option<Behaviour>,
     pub(super) follows: Option<Behaviour>,
     /// Appends that would make its log longer are lost.
-    limit: Option<i64>,
+    pub(super) limit: Option<i64>,
+    /// The kind and the range of each request that a leader has sent to it.
+    pub(super) offers: BTreeSet<(Kind, i64, i64)>,
     /// Replies that are delayed, with the events that they answer.
     pub(super) held: Vec<(usize, Sample)>,
 }
@@ -52,6 +55,9 @@ impl Peer {
             return Some(ReplyCase::Refused);
         }
         self.term = request.term;
+        if request.kind.is_from_leader() {
+            self.offers.insert((request.kind, request.index, request.end()));
+        }
         Some(match (request.kind, term_at(&self.log, request.index)) {
             (Kind::Vote, _) if behaviour == Behaviour::RefusesVotes => ReplyCase::Refused,
             (Kind::Append, None) if self.log.is_empty() => ReplyCase::EmptyLog,

@@ -4,6 +4,7 @@ use crate::message::Kind;
 use crate::spelling::Ability;
 use serde::{Deserialize, Deserializer};
 
+#[derive(Clone)]
 pub(super) struct Line {
     /// The step is the point of the exam. If any other fails, the exam cannot tell.
     pub(super) is_judged: bool,
@@ -11,6 +12,8 @@ pub(super) struct Line {
     /// What replaces the exam's `why` and `hint` if this step fails.
     pub(super) why: Option<String>,
     pub(super) hint: Option<String>,
+    /// The exams that check the same in one situation.
+    pub(super) like: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,7 +21,7 @@ pub(super) enum ExpectedReply {
     Yes,
     No,
     Any,
-    /// A refusal passes the exam, and so does a reply that confirms only a part of an append.
+    /// A refusal passes the exam, and so does a success that the program's leader does not count.
     YesOrPassOnRefusal,
 }
 
@@ -31,6 +34,8 @@ pub(super) struct Send {
     pub(super) commit: i64,
     pub(super) is_late: bool,
     pub(super) expected: ExpectedReply,
+    /// The exam is also passed if the node neither votes nor adopts the term.
+    pub(super) may_ignore: bool,
 }
 
 impl Send {
@@ -41,6 +46,7 @@ impl Send {
         commit: 0,
         is_late: false,
         expected: ExpectedReply::Any,
+        may_ignore: false,
     };
 }
 
@@ -69,6 +75,22 @@ pub(super) enum Step {
     SetBehaviour(Vec<usize>, Behaviour),
     /// Delivers the replies that a peer holds; if true, only those to requests of earlier terms.
     Release(usize, bool),
+    /// Delivers refusals with the peer's term instead, as if the requests had been delayed.
+    ReleaseRefusals(usize),
+    WaitUntilSettled(usize),
+    StillInTerm(i64),
+    TimeOut {
+        term: i64,
+        /// The peer that repeats the latest request meanwhile.
+        despite: Option<usize>,
+    },
+    /// Delivers the votes that are held, and waits until the node leads.
+    Win,
+    KeepVoting(usize),
+    ReplyHasTerm,
+    /// Checks the index of the last entry in the latest vote request.
+    LastIndex(i64),
+    PauseService,
     /// Waits until a peer holds this many replies to appends, or has seen nothing more for a while.
     WaitUntilHeld(usize, usize),
     Campaign {
@@ -120,6 +142,28 @@ impl Step {
         )
     }
 
+    /// Returns whether the step is passed by not doing something, as a node does that cannot read the checker's messages.
+    pub(super) fn is_negative(&self) -> bool {
+        match self {
+            Self::Send(_, send) => send.expected == ExpectedReply::No,
+            _ => matches!(
+                self,
+                Self::NotLead(_) | Self::CommitNothingElse | Self::ConfirmNothingElse | Self::Answer(_)
+            ),
+        }
+    }
+
+    /// Returns whether passing the step shows that the node can read the checker's messages.
+    pub(super) fn is_positive(&self) -> bool {
+        match self {
+            Self::Send(_, send) => send.expected == ExpectedReply::Yes,
+            _ => matches!(
+                self,
+                Self::Lead(_) | Self::Win | Self::Confirm | Self::CatchUp(_) | Self::Apply(_)
+            ),
+        }
+    }
+
     /// The simplest exam that has a step of this kind as its point.
     pub(super) const fn basic_exam(&self) -> Option<&'static str> {
         Some(match self {
@@ -133,6 +177,7 @@ impl Step {
             Self::Campaign { last: None, .. } => "new-term",
             Self::Campaign { .. } | Self::LastTerm(_) | Self::CampaignWithWrite => "append",
             Self::Lead(_) => "majority-wins",
+            Self::CatchUp(_) => "lagging-follower",
             Self::Confirm => "majority-commits",
             Self::Apply(_) => "follower-applies",
             _ => return None,
@@ -155,9 +200,11 @@ impl Step {
             }
             Self::Lead(_) | Self::NotLead(_) => vec![Campaigns, Votes, Leads],
             Self::Campaign { last: None, .. } => vec![Campaigns],
-            Self::Campaign { .. } | Self::CampaignWithWrite => vec![Campaigns, NamesLastEntry],
+            Self::Campaign { .. } | Self::CampaignWithWrite | Self::LastIndex(_) => {
+                vec![Campaigns, NamesLastEntry]
+            }
             Self::GetState(_) => vec![Adapter, ReportsState],
-            Self::Start(_) => vec![Adapter],
+            Self::Start(_) | Self::PauseService => vec![Adapter],
             Self::SnapshotEvery(_) => vec![Adapter, Snapshots],
             Self::Write | Self::WriteAtFollower => vec![Replicates],
             Self::Apply(_)
@@ -173,8 +220,11 @@ impl Step {
     }
 }
 
-pub(super) fn parse<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Line>, D::Error> {
-    let text = String::deserialize(deserializer)?;
+pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Line>, D::Error> {
+    parse(&String::deserialize(deserializer)?).map_err(serde::de::Error::custom)
+}
+
+pub(super) fn parse(text: &str) -> Result<Vec<Line>, String> {
     let mut script = Vec::<Line>::new();
     for line in text
         .lines()
@@ -183,15 +233,16 @@ pub(super) fn parse<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Li
         match (line.split_once(": "), script.last_mut()) {
             (Some(("why", text)), Some(last)) => last.why = Some(text.to_owned()),
             (Some(("hint", text)), Some(last)) => last.hint = Some(text.to_owned()),
+            (Some(("like", names)), Some(last)) => last.like = names.split(' ').map(str::to_owned).collect(),
             _ if line.is_empty() => {}
             _ => {
                 let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
                 script.push(Line {
                     is_judged: line.starts_with('!'),
-                    step: step(&words)
-                        .ok_or_else(|| serde::de::Error::custom(format!("not a step: {line}")))?,
+                    step: step(&words).ok_or_else(|| format!("not a step: {line}"))?,
                     why: None,
                     hint: None,
+                    like: Vec::new(),
                 });
             }
         }
@@ -221,6 +272,20 @@ fn step(words: &[&str]) -> Option<Step> {
         ["that", "entry", "is", "of", "term", term] => Step::LastTerm(number(term)?),
         ["you", "campaign", "despite", from] => Step::CampaignDespite(peer(from)?, Kind::Heartbeat),
         ["you", "campaign", "while", from, "asks"] => Step::CampaignDespite(peer(from)?, Kind::Vote),
+        ["that", "reply", "has", "your", "term"] => Step::ReplyHasTerm,
+        ["your", "log", "ends", "at", index] => Step::LastIndex(number(index)?),
+        ["your", "service", "pauses"] => Step::PauseService,
+        ["you", "are", "still", "in", "term", term] => Step::StillInTerm(number(term)?),
+        ["you", "time", "out", "after", "term", term, ref rest @ ..] => Step::TimeOut {
+            term: number(term)?,
+            despite: match *rest {
+                [] => None,
+                ["despite", from] => Some(peer(from)?),
+                _ => return None,
+            },
+        },
+        ["you", "win", "with", "the", "held", "votes"] => Step::Win,
+        ["you", "keep", "voting", "for", from] => Step::KeepVoting(peer(from)?),
         ["GetState", "returns", is_leader] => Step::GetState(is_leader.parse().ok()?),
         ["Start", "returned", is_leader] => Step::Start(is_leader.parse().ok()?),
         ["you", "answer", "with", "a", "value"] => Step::AnswerWithValue,
@@ -248,6 +313,8 @@ fn step(words: &[&str]) -> Option<Step> {
         ["wait", "until", "a", "lease", "ends"] => Step::WaitForLease,
         ["wait", "before", "init"] => Step::LateInit,
         ["wait", "until", from, "holds", count] => Step::WaitUntilHeld(peer(from)?, count.parse().ok()?),
+        ["wait", "until", from, "gets", "nothing", "new"] => Step::WaitUntilSettled(peer(from)?),
+        [from, "releases", "refusals"] => Step::ReleaseRefusals(peer(from)?),
         [from, "catches", "up"] => Step::CatchUp(peer(from)?),
         [from, "releases"] => Step::Release(peer(from)?, false),
         [from, "releases", "old", "replies"] => Step::Release(peer(from)?, true),
@@ -308,9 +375,10 @@ fn send(words: &[&str]) -> Option<Send> {
         upto: value("upto"),
         commit: value("commit").unwrap_or(0),
         is_late: words.contains(&"late"),
+        may_ignore: answer.ends_with(&["or", "ignored"]),
         expected: match answer[1..] {
-            ["granted" | "accepted"] => ExpectedReply::Yes,
-            ["refused"] => ExpectedReply::No,
+            ["granted" | "accepted"] | ["granted", "or", "ignored"] => ExpectedReply::Yes,
+            ["refused"] | ["refused", "or", "ignored"] => ExpectedReply::No,
             ["any"] => ExpectedReply::Any,
             ["granted" | "accepted", "or", "pass"] => ExpectedReply::YesOrPassOnRefusal,
             _ => return None,

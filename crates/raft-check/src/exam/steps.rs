@@ -2,14 +2,16 @@
 
 use crate::exam::attempt::{Attempt, StopReason, TESTED_NODE};
 use crate::exam::exchange::ANSWER_TIMEOUT;
-use crate::exam::script::{Behaviour, Send, Step};
+use crate::exam::script::{Behaviour, Step};
 use crate::message::{Answer, Endpoint, Kind, Meaning, Request, prefix};
-use crate::spelling::Ability;
+use crate::spelling::{Ability, ReplyCase};
 use serde_json::{Value, json};
 use std::time::Duration;
 
 /// A node has this long to handle a message that it does not answer.
 pub(super) const GRACE_PERIOD: Duration = Duration::from_millis(60);
+/// Short enough for the election timer of a lab that holds its lock meanwhile.
+const SERVICE_PAUSE_MS: u64 = 130;
 
 pub(super) type StepResult = Result<(), StopReason>;
 
@@ -21,7 +23,7 @@ pub(super) fn wrong(text: impl Into<String>) -> StepResult {
     Err(StopReason::Wrong(text.into()))
 }
 
-fn overdue(what: &str, limit: Duration) -> StopReason {
+pub(super) fn overdue(what: &str, limit: Duration) -> StopReason {
     StopReason::Overdue(format!("{what} within {:.1} s.", limit.as_secs_f64()))
 }
 
@@ -36,31 +38,37 @@ impl Attempt<'_> {
                 .iter()
                 .for_each(|peer| self.peers[*peer].set_behaviour(behaviour)),
             Step::Release(peer, only_old) => return self.release(peer, only_old),
-            Step::WaitUntilHeld(peer, count) => {
-                let limit = spelling.observation_time() * u32::try_from(count).unwrap_or(1);
-                let is_full = |attempt: &Self| {
-                    let appends = attempt.peers[peer]
-                        .held
-                        .iter()
-                        .filter(|(_, held)| held.request.kind == Kind::Append);
-                    appends.filter(|(_, held)| held.request.end() > 0).count() >= count
-                };
-                if !is_full(self) {
-                    self.wait(limit, |attempt, _| is_full(attempt))?;
+            Step::ReleaseRefusals(peer) => {
+                let term = self.peers[peer].term;
+                for (_, held) in &mut self.peers[peer].held {
+                    (held.case, held.term) = (ReplyCase::Refused, term);
                 }
+                return self.release(peer, false);
+            }
+            Step::WaitUntilHeld(peer, count) => return self.wait_until_held(peer, count),
+            Step::WaitUntilSettled(peer) => return self.wait_until_settled(peer),
+            Step::StillInTerm(term) => return self.require_term(term),
+            Step::TimeOut { term, despite } => return self.time_out(term, despite),
+            Step::Win => return self.win(),
+            Step::KeepVoting(peer) => return self.keep_voting(peer),
+            Step::ReplyHasTerm => return self.check_reply_term(),
+            Step::LastIndex(index) => return self.check_last_entry(Some(index), None),
+            Step::PauseService => {
+                self.control(
+                    &json!({ "type": "pause_service", "ms": SERVICE_PAUSE_MS }),
+                    Meaning::Other,
+                )?;
             }
             Step::Campaign { term, last } => return self.campaign(term, last),
             Step::CampaignWithWrite => return self.campaign_with_write(),
             Step::LastTerm(term) => return self.check_last_entry(None, Some(term)),
             Step::CampaignDespite(peer, kind) => return self.campaign_despite(peer, kind),
-            Step::StayFollower(peer) => return self.stay_follower(peer),
+            Step::StayFollower(peer) => return self.follow(peer),
             Step::Lead(term) => return self.lead(term),
             Step::NotLead(term) => {
-                let term = term.map(|term| self.term(term)).unwrap_or(self.own_term);
-                let leads = |request: &Request| request.kind.is_from_leader() && request.term >= term;
-                if let Some(request) = self.wait_for_request(spelling.observation_time(), leads)? {
-                    return wrong(format!("You acted as the leader of term {}.", request.term));
-                }
+                let term = term.unwrap_or(self.last_term_mapping().0);
+                let term = self.term(term);
+                return self.not_lead(term);
             }
             Step::SendHeartbeats => return self.send_heartbeats(),
             Step::StopLeading => return self.stop_leading(),
@@ -69,14 +77,14 @@ impl Attempt<'_> {
             Step::CatchUp(peer) => return self.catch_up(peer),
             Step::CommitNothingElse => {
                 if self.commits.violation.is_none() {
-                    self.wait(spelling.observation_time(), |attempt, _| {
+                    self.watch(spelling.observation_time(), |attempt, _| {
                         attempt.commits.violation.is_some()
                     })?;
                 }
                 return self.check_commits();
             }
             Step::ConfirmNothingElse => {
-                self.let_time_pass(spelling.observation_time())?;
+                self.watch(spelling.observation_time(), |_, _| false)?;
                 self.commits.violation = self.commits.wrong_answer.take();
                 return self.check_commits();
             }
@@ -86,7 +94,7 @@ impl Attempt<'_> {
             }
             Step::Answer(index) => return self.answer_read(index),
             Step::AnswerWithValue => {
-                if let Some((_, Answer::Read(None))) = self.wait_for_answer(spelling.overdue())? {
+                if self.require_read()?.is_none() {
                     return wrong("You answered \"x has no value\".");
                 }
             }
@@ -144,6 +152,13 @@ impl Attempt<'_> {
         let released: Vec<_> = (self.peers[peer].held)
             .extract_if(.., |(_, held)| !only_old || held.request.term < term)
             .collect();
+        // A leader with a no-op sends no append that ends within a limit.
+        if released.is_empty() && self.peers[peer].limit.is_none() {
+            return Err(StopReason::TimerInterfered(format!(
+                "You sent {} no request whose reply it could delay",
+                name(peer)
+            )));
+        }
         Ok((released.iter()).try_for_each(|(number, sample)| self.answer(*number, sample, true))?)
     }
 
@@ -162,26 +177,19 @@ impl Attempt<'_> {
     fn campaign(&mut self, term: i64, last: Option<(i64, Option<i64>)>) -> StepResult {
         let request = self.next_campaign()?;
         self.bind_term(term, request.term);
-        // The requests to the other peers are on their way.
-        self.let_time_pass(GRACE_PERIOD / 3)?;
+        self.require_vote_requests(request.term)?;
         last.map_or(Ok(()), |(index, term)| self.check_last_entry(Some(index), term))
     }
 
     fn check_last_entry(&mut self, index: Option<i64>, term: Option<i64>) -> StepResult {
         let term = term.map(|term| self.term(term));
         let votes = self
-            .wire
-            .transcript
-            .events
-            .iter()
-            .enumerate()
-            .filter_map(|(number, event)| {
-                let request = event.request().filter(|request| request.kind == Kind::Vote)?;
-                (event.from == Endpoint::Node(TESTED_NODE)).then_some((number, request))
-            });
-        let Some((number, request)) = votes.min_by_key(|(_, request)| -request.term) else {
-            return Ok(());
-        };
+            .own_requests()
+            .filter(|(_, request)| request.kind == Kind::Vote);
+        let (number, request) = votes
+            .min_by_key(|(_, request)| -request.term)
+            .expect("an earlier step has waited for an election");
+        let request = request.clone();
         self.proof_event = Some(number);
         let index = index.unwrap_or(request.index);
         if request.index == index && term.is_none_or(|term| term == request.log_term) {
@@ -201,76 +209,15 @@ impl Attempt<'_> {
             .filter(|(_, entry)| entry.value == Some(self.written))
             .map(|(index, _)| index)
             .max();
-        match index.filter(|index| request.index < *index) {
+        match index {
+            Some(index) if request.index >= index => Ok(()),
             Some(index) => wrong(format!(
                 "Your log ends at {}, but the write is entry {index}.",
                 request.index
             )),
-            None => Ok(()),
-        }
-    }
-
-    /// Repeats a request until the node campaigns. Returns whether it did, and the longest wait for an answer.
-    fn repeat_until_campaign(
-        &mut self,
-        peer: usize,
-        kind: Kind,
-        time: Duration,
-    ) -> Result<(bool, Duration), StopReason> {
-        let pause = self.spelling.heartbeat.min(self.spelling.timeout / 5);
-        let (until, mut answered, mut longest) = (self.wire.now() + time, self.wire.now(), Duration::ZERO);
-        // A node may still repeat a request of the election that it has lost.
-        let term = self.own_term;
-        let is_new = |request: &Request| {
-            request.kind == Kind::PreVote || request.kind == Kind::Vote && request.term > term
-        };
-        while self.wire.now() < until {
-            self.ask(
-                peer,
-                Send {
-                    kind,
-                    ..Send::HEARTBEAT
-                },
-            )?;
-            self.proof_event = self.wait(pause, |_, event| {
-                longest = longest.max(event.at - answered);
-                answered = if event.reply().is_some() {
-                    event.at
-                } else {
-                    answered
-                };
-                event.request().is_some_and(is_new)
-            })?;
-            if self.proof_event.is_some() {
-                return Ok((true, longest));
-            }
-        }
-        Ok((false, longest))
-    }
-
-    fn stay_follower(&mut self, peer: usize) -> StepResult {
-        match self.repeat_until_campaign(peer, Kind::Heartbeat, 3 * self.spelling.timeout)? {
-            (false, _) => Ok(()),
-            // The machine was too busy to deliver the heartbeats in time.
-            (true, longest) if longest > self.spelling.timeout * 2 / 5 => {
-                Err(StopReason::TimerInterfered(format!(
-                    "You started an election while {} sent heartbeats, but you had not answered one for {} ms",
-                    name(peer),
-                    longest.as_millis()
-                )))
-            }
-            (true, _) => Err(StopReason::Overdue(format!(
-                "You started an election while {} sent heartbeats.",
-                name(peer)
-            ))),
-        }
-    }
-
-    fn campaign_despite(&mut self, peer: usize, kind: Kind) -> StepResult {
-        let limit = self.spelling.overdue();
-        match self.repeat_until_campaign(peer, kind, limit)? {
-            (true, _) => Ok(()),
-            (false, _) => Err(overdue("You started no election", limit)),
+            None => Err(StopReason::Unclear(
+                "You confirmed a write that no follower had got.".to_owned(),
+            )),
         }
     }
 
@@ -303,27 +250,6 @@ impl Attempt<'_> {
         Ok(())
     }
 
-    fn stop_leading(&mut self) -> StepResult {
-        let (term, limit) = (self.own_term, self.spelling.overdue());
-        let until = self.wire.now() + limit;
-        // Messages that were already on their way may still arrive.
-        while let Some(request) = self.wait_for_request(
-            self.spelling.observation_time().max(self.spelling.timeout),
-            |_| true,
-        )? {
-            if request.term > term {
-                break;
-            }
-            if request.kind.is_from_leader() && self.wire.now() > until {
-                return Err(StopReason::Overdue(format!(
-                    "{:.1} s later, you still acted as the leader of term {term}.",
-                    limit.as_secs_f64()
-                )));
-            }
-        }
-        Ok(())
-    }
-
     /// Sends a client's write. At a leader, waits until its entry is on the way.
     fn write(&mut self, at_leader: bool) -> StepResult {
         self.written += 1;
@@ -337,22 +263,18 @@ impl Attempt<'_> {
             },
         );
         self.wait_for_request(limit, |request| request.has_value(value))?;
-        // A leader without a majority may step down by itself.
-        let followers = self
-            .peers
-            .iter()
-            .filter(|peer| peer.follows == Some(Behaviour::Follows));
-        let must_lead = at_leader && followers.count() >= self.peers.len() / 2;
+        // A leader without a majority may step down by itself. Of several writes in a row, exams need only the first.
         match self.wire.transcript.answer(self.asked) {
-            Some((_, &Answer::UNAVAILABLE)) if must_lead => Err(StopReason::TimerInterfered(
-                "You refused a write, although you had won the election and a majority followed you"
-                    .to_owned(),
-            )),
+            Some((_, &Answer::UNAVAILABLE)) if at_leader && !self.has_just_written => {
+                Err(StopReason::TimerInterfered(
+                    "You refused a write, although you had won the election".to_owned(),
+                ))
+            }
             _ => Ok(()),
         }
     }
 
-    fn wait_for_answer(&mut self, limit: Duration) -> Result<Option<(usize, Answer)>, StopReason> {
+    pub(super) fn wait_for_answer(&mut self, limit: Duration) -> Result<Option<(usize, Answer)>, StopReason> {
         let asked = self.asked;
         if self.wire.transcript.answer(asked).is_none() {
             self.wait(
@@ -402,9 +324,41 @@ impl Attempt<'_> {
         wrong(text)
     }
 
+    /// Waits for the value of a read. A new leader may refuse the first ones.
+    fn require_read(&mut self) -> Result<Option<i64>, StopReason> {
+        for _ in 0..4 {
+            match self.wait_for_answer(self.spelling.overdue())? {
+                Some((_, Answer::Read(value))) => return Ok(value),
+                Some(_) => self.let_time_pass(self.spelling.observation_time())?,
+                None => break,
+            }
+            self.asked = self.wire.read(TESTED_NODE);
+        }
+        Err(StopReason::Unclear(
+            "You answered no read, although a majority followed you. The exam needs one to see your state."
+                .to_owned(),
+        ))
+    }
+
     fn answer_read(&mut self, index: Option<i64>) -> StepResult {
         let entry = index.and_then(|index| prefix(&self.leaders_log, index).last().copied());
-        let answer = self.wait_for_answer(self.spelling.observation_time() + 2 * self.spelling.heartbeat)?;
+        let followers = self
+            .peers
+            .iter()
+            .filter(|peer| peer.follows == Some(Behaviour::Follows) && peer.limit.is_none());
+        // Without reads, the applied entries are the evidence.
+        let needs_read = self.spelling.has(Ability::Reads) || !self.spelling.has(Ability::ReportsApplied);
+        let asked = self.asked;
+        if needs_read && followers.count() >= self.peers.len() / 2 {
+            self.require_read()?;
+        } else if self.wire.transcript.answer(asked).is_none() {
+            let time = self.spelling.observation_time() + 2 * self.spelling.heartbeat;
+            self.watch(
+                time,
+                |_, event| matches!(event.meaning, Meaning::Answer(read, _) if read == asked),
+            )?;
+        }
+        let answer = self.wait_for_answer(Duration::ZERO)?;
         match (answer, entry.and_then(|entry| entry.value)) {
             (Some((_, Answer::Read(read))), Some(value)) if read != Some(value) => wrong(format!(
                 "You answered \"{}\", but x is {value}.",

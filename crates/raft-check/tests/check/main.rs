@@ -72,8 +72,8 @@ fn our_core_passes_every_exam() {
                 },
                 &[],
             ),
-            // Four need the lab, and two a leader that sends a commit index beyond its append.
-            exams().len() - 6,
+            // Five need the lab, and two a leader that sends a commit index beyond its append.
+            exams().len() - 7,
         );
     }
 }

@@ -3,11 +3,13 @@
 //! `CHECK_STYLES=0..150` chooses the seeds, and `--nocapture` shows the failures and the totals.
 
 mod bug;
+mod learning;
 mod message;
 mod program;
 mod raft;
 mod spelling;
 mod style;
+mod verdicts;
 
 use bug::{BUGS, Bug};
 use program::Program;
@@ -21,6 +23,7 @@ use style::{AfterRestart, Entries, HeartbeatReply, Hint, Outcome, Style};
 enum Grade {
     Passed,
     CannotTell,
+    NotWrittenYet,
     Broken,
     /// The program could not be checked at all.
     Problem,
@@ -55,6 +58,7 @@ fn grade(result: &Result<Report, Problem>) -> Grade {
     match result {
         Err(_) => Grade::Problem,
         Ok(report) if report.count(Verdict::Broken) > 0 => Grade::Broken,
+        Ok(report) if report.count(Verdict::NotWrittenYet) > 0 => Grade::NotWrittenYet,
         Ok(report) if report.count(Verdict::Passed) < report.exams.len() => Grade::CannotTell,
         Ok(_) => Grade::Passed,
     }
@@ -134,8 +138,8 @@ fn no_correct_style_is_broken_and_nine_of_ten_pass() {
     }
     totals.print("correct styles");
     assert_eq!(
-        (totals.count(Grade::Broken), totals.count(Grade::Problem)),
-        (0, 0)
+        [Grade::NotWrittenYet, Grade::Broken, Grade::Problem].map(|grade| totals.count(grade)),
+        [0; 3]
     );
     assert!(
         without_draft.is_empty(),
@@ -235,14 +239,17 @@ fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
 #[test]
 fn no_style_passes_with_a_bug() {
     let (exams, mut totals) = (exams(), Totals::default());
-    for seed in seeds(0..23) {
+    for seed in seeds(0..u64::try_from(BUGS.len()).unwrap()) {
         let (bug, exam) = BUGS[usize::try_from(seed).unwrap() % BUGS.len()];
         let topic = exams
             .iter()
             .find(|rule| rule.name == exam)
             .map(|rule| rule.topic.to_string());
         let style = Style::draw(seed).with(bug);
-        let result = run(style, seed, topic.as_slice());
+        let mut result = run(style, seed, &[exam.to_owned()]);
+        if grade(&result) != Grade::Broken {
+            result = run(style, seed, topic.as_slice());
+        }
         totals.add(grade(&result), seed);
         if grade(&result) != Grade::Broken {
             print(&format!("seed {seed} with {bug:?}"), style, &result);

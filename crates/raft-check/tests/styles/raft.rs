@@ -52,6 +52,7 @@ pub(crate) struct Raft {
     pub(crate) effects: Vec<Effect>,
     pub(crate) disk: PersistentState,
     pub(crate) leader: Option<usize>,
+    pub(crate) has_crashed: bool,
     style: Style,
     rng: Rng,
     me: usize,
@@ -85,6 +86,7 @@ impl Raft {
         seed: u64,
     ) -> Self {
         let has_restarted = disk.is_some();
+        let disk = disk.filter(|_| style.bug != Some(Bug::DiscardsStateOnLoading));
         let disk = disk.unwrap_or_else(|| PersistentState {
             term: style.initial_term,
             ..PersistentState::default()
@@ -105,6 +107,7 @@ impl Raft {
         match style.after_restart {
             AfterRestart::Campaigns if has_restarted => raft.campaign(Role::Candidate),
             AfterRestart::Resumes if raft.state.led == Some(raft.state.term) => raft.lead(),
+            _ if style.campaigns_at_start && !has_restarted => raft.timer = now,
             _ => {}
         }
         raft
@@ -135,23 +138,44 @@ impl Raft {
         in_reply_to: Option<u64>,
         message: Message,
     ) -> Option<Message> {
-        self.observe_term(&message);
+        let role = self.role;
+        let has_leader = role == Role::Leader
+            || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
+        if !(self.style.is_loyal && has_leader && matches!(message, Message::RequestVote(_))) {
+            self.observe_term(&message);
+        }
         let term = self.state.term;
         let sent = in_reply_to.and_then(|id| self.sent.get(&id).copied());
         match message {
             Message::PreVote(request) => {
-                let has_leader = self.role == Role::Leader
-                    || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
                 let vote_granted = request.term > term && !has_leader && self.is_up_to_date(request);
                 return Some(Message::PreVoteReply { term, vote_granted });
             }
             Message::RequestVote(request) => {
                 let vote_granted = self.vote(request);
-                return Some(Message::RequestVoteReply { term, vote_granted });
+                let term = if self.has(Bug::RefusalEchoesOldTerm) {
+                    term.min(request.term)
+                } else {
+                    term
+                };
+                return (vote_granted || !self.style.refuses_votes_silently)
+                    .then_some(Message::RequestVoteReply { term, vote_granted });
             }
             Message::AppendEntries(append) => {
                 let is_heartbeat = append.entries.is_empty();
+                let (timer, theirs) = (self.timer, append.term);
                 let mut reply = self.append(append);
+                match self.style.bug {
+                    Some(Bug::RefusingLeaderStays) if role == Role::Leader && !reply.success => {
+                        self.role = role
+                    }
+                    Some(Bug::ConflictResetsNoTimer) if reply.conflict_term > 0 => self.timer = timer,
+                    Some(Bug::OldLeaderEndsCandidacy) if role == Role::Candidate => {
+                        self.role = Role::Follower
+                    }
+                    Some(Bug::FollowerTakesNoTermFromAppends) => reply.term = term.max(theirs),
+                    _ => {}
+                }
                 match self.style.heartbeat_reply {
                     HeartbeatReply::AlwaysFalse if is_heartbeat => {
                         reply = AppendReply {
@@ -170,7 +194,7 @@ impl Raft {
                 snapshot,
             } => {
                 let mut match_index = 0;
-                if theirs == term {
+                if theirs >= term {
                     match_index = snapshot.last_included_index;
                     self.follow(leader_id);
                     self.install(snapshot);
@@ -186,6 +210,9 @@ impl Raft {
             } if self.role == Role::Candidate && theirs == term => {
                 self.count_vote(from);
             }
+            Message::RequestVoteReply {
+                vote_granted: true, ..
+            } if self.role == Role::Follower && self.has(Bug::FollowerCountsVotes) => self.count_vote(from),
             Message::AppendEntriesReply(reply) => self.update_progress(from, sent, reply),
             Message::InstallSnapshotReply { term, match_index } => {
                 self.update_progress(
@@ -242,8 +269,24 @@ impl Raft {
             | Message::InstallSnapshot { term, .. }
             | Message::InstallSnapshotReply { term, .. } => (*term, false),
         };
-        if term > self.state.term {
-            if self.role == Role::Leader || self.style.new_term_resets_timer {
+        let is_overlooked = match (self.style.bug, message) {
+            (Some(Bug::FollowerTakesNoTermFromAppends), Message::AppendEntries(_)) => {
+                self.role == Role::Follower
+            }
+            (Some(Bug::RefusedCandidateBringsNoTerm), Message::RequestVote(request)) => {
+                !self.is_up_to_date(*request)
+            }
+            (Some(Bug::RefusedVoteBringsNoTerm), Message::RequestVoteReply { .. })
+            | (Some(Bug::SnapshotBringsNoTerm), Message::InstallSnapshot { .. }) => true,
+            _ => false,
+        };
+        if term > self.state.term && !is_overlooked {
+            if self.role == Role::Leader
+                && matches!(message, Message::AppendEntriesReply(_))
+                && self.has(Bug::ReplyLeavesLeaderWithoutTimer)
+            {
+                self.timer = Duration::MAX;
+            } else if self.role == Role::Leader || self.style.new_term_resets_timer {
                 self.reset_timer();
             }
             (self.state.term, self.state.voted_for) = (term, None);
@@ -293,7 +336,12 @@ impl Raft {
             self.state.voted_for = Some(request.candidate_id);
             self.persist();
         }
-        if self.role != Role::Leader && (is_granted || self.has(Bug::RefusedVoteResetsTimer)) {
+        let resets_timer = if is_granted {
+            !self.has(Bug::GrantedVoteResetsNoTimer)
+        } else {
+            self.has(Bug::RefusedVoteResetsTimer)
+        };
+        if self.role != Role::Leader && resets_timer {
             self.reset_timer();
         }
         is_granted
@@ -359,6 +407,20 @@ impl Raft {
             ..refusal
         };
         let (previous, base) = (append.prev_log_index, self.base());
+        if self.style.stores_one_entry {
+            append.entries.truncate(1);
+        }
+        let is_conflict = |entry: &&Entry| self.entry(entry.index).is_some_and(|own| own.term != entry.term);
+        if let Some(conflict) = append
+            .entries
+            .iter()
+            .find(is_conflict)
+            .filter(|_| self.style.cuts_then_refuses)
+        {
+            self.state.log.retain(|entry| entry.index < conflict.index);
+            self.persist();
+            return retry(previous + 1, 0);
+        }
         let end = append.entries.last().map_or(previous, |entry| entry.index);
         match self.term_at(previous) {
             None if previous > base && self.style.marks_short_log => {
@@ -378,6 +440,8 @@ impl Raft {
                 AppendInsideSnapshot::ConfirmCommitted => return success(self.commit),
             },
             Some(term) if term != append.prev_log_term && !self.has(Bug::IgnoresPreviousTerm) => {
+                self.has_crashed =
+                    self.has(Bug::HintSearchEntersSnapshot) && base > 0 && self.term_at(base) == Some(term);
                 let first = self.state.log.iter().find(|entry| entry.term == term);
                 return retry(first.map_or(base + 1, |entry| entry.index), term);
             }
@@ -391,11 +455,14 @@ impl Raft {
             }
         }
         self.commit_to(append.leader_commit.min(end));
-        success(if self.has(Bug::ConfirmsOwnTail) {
-            self.last()
-        } else {
-            end
-        })
+        AppendReply {
+            conflict_index: -i64::from(self.style.marks_unused_hint),
+            ..success(if self.has(Bug::ConfirmsOwnTail) {
+                self.last()
+            } else {
+                end
+            })
+        }
     }
 
     fn install(&mut self, snapshot: Snapshot) {
@@ -506,6 +573,10 @@ impl Raft {
                     .log
                     .iter()
                     .rfind(|entry| entry.term == reply.conflict_term);
+                self.has_crashed = self.has(Bug::LeaderSearchEntersSnapshot)
+                    && self.base() > 0
+                    && reply.conflict_term > 0
+                    && last.is_none();
                 last.map_or(reply.conflict_index, |entry| entry.index + 1)
             }
             Hint::AfterCommit if reply.next_index > 0 => reply.next_index,

@@ -1,0 +1,229 @@
+//! Reads a node's role, term and election timer from the requests that it sends.
+
+use crate::exam::attempt::{Attempt, StopReason};
+use crate::exam::script::{ExpectedReply, Send};
+use crate::exam::steps::{GRACE_PERIOD, StepResult, name, overdue, wrong};
+use crate::message::{Kind, Request};
+use crate::wire::Event;
+use std::time::Duration;
+
+impl Attempt<'_> {
+    /// Repeats a request until the node starts an election, or leads `forbidden_term`. Returns that request, and whether
+    /// the repetitions came too slowly to hold off a timer.
+    fn repeat_until_campaign(
+        &mut self,
+        time: Duration,
+        forbidden_term: Option<i64>,
+        mut repeat: impl FnMut(&mut Self) -> StepResult,
+    ) -> Result<(Option<Request>, bool), StopReason> {
+        let pause = self.spelling.heartbeat.min(self.spelling.timeout / 5);
+        let (until, mut answered, mut longest) = (self.wire.now() + time, self.wire.now(), Duration::ZERO);
+        // A node may still repeat a request of the election that it has lost.
+        let (earlier, grants_pre_votes) = (self.campaigns.clone(), self.grants_pre_votes);
+        let is_new = |request: &Request| match request.kind {
+            Kind::PreVote => !grants_pre_votes,
+            Kind::Vote => !earlier.contains(&request.term),
+            _ => Some(request.term) == forbidden_term,
+        };
+        self.proof_event = None;
+        while self.proof_event.is_none() && self.wire.now() < until {
+            repeat(self)?;
+            self.proof_event = self.wait(pause, |_, event| {
+                longest = longest.max(event.at.saturating_sub(answered));
+                if event.reply().is_some() {
+                    answered = event.at;
+                }
+                event.request().is_some_and(is_new)
+            })?;
+        }
+        let request = self
+            .proof_event
+            .and_then(|number| self.wire.event(number).request());
+        Ok((request.cloned(), longest > self.spelling.timeout * 2 / 5))
+    }
+
+    fn stay_follower(&mut self, during: &str, repeat: impl FnMut(&mut Self) -> StepResult) -> StepResult {
+        let time = 3 * self.spelling.timeout;
+        match self.repeat_until_campaign(time, None, repeat)? {
+            (None, _) => self.require_sign_of_life(time / 2),
+            (Some(_), true) => Err(StopReason::TimerInterfered(format!(
+                "You started an election while {during}, but your answers had paused"
+            ))),
+            (Some(_), false) => Err(StopReason::Overdue(format!(
+                "You started an election while {during}."
+            ))),
+        }
+    }
+
+    /// After a refused append, the heartbeats have the same previous entry.
+    pub(super) fn follow(&mut self, peer: usize) -> StepResult {
+        let after = self
+            .last_send
+            .after
+            .filter(|_| self.last_send.expected == ExpectedReply::No);
+        self.stay_follower(&format!("{} sent heartbeats", name(peer)), |attempt| {
+            attempt
+                .ask(
+                    peer,
+                    Send {
+                        after,
+                        ..Send::HEARTBEAT
+                    },
+                )
+                .map(drop)
+        })
+    }
+
+    pub(super) fn keep_voting(&mut self, peer: usize) -> StepResult {
+        let first = self.wire.transcript.events.len();
+        let result = self.stay_follower(&format!("you kept voting for {}", name(peer)), |attempt| {
+            attempt.peers[peer].term += 1;
+            attempt.ask(peer, attempt.last_send).map(drop)
+        });
+        let mut replies = self.wire.transcript.events[first..]
+            .iter()
+            .filter_map(Event::reply);
+        if matches!(result, Err(StopReason::Overdue(_)))
+            && replies.any(|reply| reply.is_success != Some(true))
+        {
+            return Err(StopReason::TimerInterfered(format!(
+                "You did not grant {} each vote",
+                name(peer)
+            )));
+        }
+        result
+    }
+
+    pub(super) fn campaign_despite(&mut self, peer: usize, kind: Kind) -> StepResult {
+        let (limit, send) = (
+            self.spelling.overdue(),
+            Send {
+                kind,
+                ..Send::HEARTBEAT
+            },
+        );
+        let (request, has_paused) =
+            self.repeat_until_campaign(limit, None, |attempt| attempt.ask(peer, send).map(drop))?;
+        self.may_be_lucky |= has_paused;
+        request
+            .map(drop)
+            .ok_or_else(|| overdue("You started no election", limit))
+    }
+
+    /// The next election shows that the node had this term, did not lead it, and had a running timer.
+    pub(super) fn time_out(&mut self, term: i64, despite: Option<usize>) -> StepResult {
+        let (term, limit) = (self.term(term), self.spelling.overdue());
+        let repeat = |attempt: &mut Self| {
+            despite.map_or(Ok(()), |peer| attempt.ask(peer, attempt.last_send).map(drop))
+        };
+        // A single election with a low term may have begun before the node got the message.
+        let mut too_low = None;
+        self.may_be_lucky |= despite.is_some() && self.own_term > term;
+        self.check_never_led(term)?;
+        self.grants_pre_votes = true;
+        while self.campaigns.last() <= Some(&term) {
+            let (request, has_paused) = self.repeat_until_campaign(limit, Some(term), repeat)?;
+            self.may_be_lucky |= despite.is_some() && has_paused;
+            self.check_never_led(term)?;
+            match (request, too_low) {
+                (None, _) if self.leads() && self.has_sent_request(limit / 2) => {
+                    return Err(overdue(
+                        &format!("You did not stop leading term {}", self.own_term),
+                        limit,
+                    ));
+                }
+                (None, _) => return Err(overdue("You started no election", limit)),
+                (Some(request), None) => too_low = Some((request.term, self.proof_event)),
+                (Some(request), Some((first, proof_event))) => {
+                    let text =
+                        format!("You started an election in term {first}, although you had seen term {term}");
+                    self.proof_event = proof_event;
+                    return Err(if request.term > term {
+                        StopReason::TimerInterfered(text)
+                    } else {
+                        StopReason::Wrong(text + ".")
+                    });
+                }
+            }
+        }
+        self.grants_pre_votes = false;
+        self.check_not_usurped()
+    }
+
+    fn check_never_led(&mut self, term: i64) -> StepResult {
+        let led = self
+            .own_requests()
+            .find(|(_, request)| request.kind.is_from_leader() && request.term == term);
+        let Some((number, _)) = led else { return Ok(()) };
+        self.proof_event = Some(number);
+        wrong(format!("You acted as the leader of term {term}."))
+    }
+
+    /// Fails if the node leads a term that it has only been told about.
+    fn check_not_usurped(&mut self) -> StepResult {
+        if self.campaigns.contains(&self.sent_term) {
+            return Ok(());
+        }
+        self.check_never_led(self.sent_term)
+    }
+
+    /// `term` is a real one.
+    pub(super) fn not_lead(&mut self, term: i64) -> StepResult {
+        let leads = |request: &Request| request.kind.is_from_leader() && request.term == term;
+        self.check_never_led(term)?;
+        self.watch(self.spelling.observation_time(), |_, event| {
+            event.request().is_some_and(leads)
+        })?;
+        self.check_never_led(term)
+    }
+
+    pub(super) fn win(&mut self) -> StepResult {
+        let (script_term, term) = self.last_term_mapping();
+        self.require_term(script_term)?;
+        let asked = self
+            .own_requests()
+            .find(|(_, request)| request.kind == Kind::Vote && request.term == term);
+        // A candidate may give up on a call that takes long.
+        let is_late =
+            asked.is_some_and(|(number, _)| self.wire.now() > self.wire.event(number).at + GRACE_PERIOD / 2);
+        for peer in 1..self.peers.len() {
+            for (number, sample) in std::mem::take(&mut self.peers[peer].held) {
+                self.answer(number, &sample, false)?;
+            }
+        }
+        let is_next = |request: &Request| request.kind.is_from_leader() || request.term > term;
+        let text = "You did not lead, although a majority voted for you".to_owned();
+        match self.wait_for_request(self.spelling.overdue(), is_next)? {
+            Some(request) if request.kind.is_from_leader() => Ok(()),
+            _ if is_late => Err(StopReason::TimerInterfered(text)),
+            _ => Err(StopReason::Overdue(text + ".")),
+        }
+    }
+
+    pub(super) fn stop_leading(&mut self) -> StepResult {
+        let (term, limit) = (self.own_term, self.spelling.overdue());
+        let until = self.wire.now() + limit;
+        // Messages that were already on their way may still arrive.
+        while self.own_term == term {
+            let request = self.wait_for_request(limit, |_| true)?;
+            self.check_not_usurped()?;
+            match request {
+                None if self.sent_term > term => return self.require_sign_of_life(Duration::ZERO),
+                Some(request) if request.term <= term && self.wire.now() <= until => {}
+                Some(request) if request.term <= term && request.kind.is_from_leader() => {
+                    let seconds = limit.as_secs_f64();
+                    return Err(StopReason::Overdue(format!(
+                        "{seconds:.1} s later, you still acted as the leader of term {term}."
+                    )));
+                }
+                _ => break,
+            }
+        }
+        if self.sent_term < self.last_term_mapping().1 {
+            return Err(StopReason::TimerInterfered(
+                "You stopped leading before you heard of the newer term".to_owned(),
+            ));
+        }
+        self.check_not_usurped()
+    }
+}
