@@ -9,7 +9,7 @@ use crate::lab::history::branches::BranchId;
 use crate::lab::story::caption::Caption;
 use crate::ui::format::decoded;
 use raft_sim::given::{self, Candidate, Table, TableError};
-use raft_sim::{Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
+use raft_sim::{Action, Index, Instant, LogId, NodeId, NodeSetting, Observed, Run, Settings, Stamp, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -230,6 +230,32 @@ pub fn prove(lab: &mut Lab, proof: Proof) {
         end,
     });
     lab.play(true);
+}
+
+/// Must be called after the user has acted. A proof suspends timers and slows its leaders, and the actions that would
+/// have undone that are gone now.
+pub(super) fn end_staging(lab: &mut Lab) {
+    let is_suspended = |node: &NodeId| {
+        origin(lab).is_some() && lab.cluster().timing_of(*node).election_timeout_max == Settings::ELECTION_MAX
+    };
+    let nodes: Vec<_> = lab.cluster().node_ids().filter(is_suspended).collect();
+    let (timing, limits) = (lab.cluster().settings().timing(), lab.cluster().settings().limits);
+    let run = &mut lab.history.run;
+    for node in nodes {
+        drop(run.act(Action::SetTiming { node, timing }));
+        if run
+            .cluster()
+            .core(node)
+            .is_none_or(|core| core.config().append_bytes_max != limits.append_bytes)
+        {
+            for (setting, value) in [
+                (NodeSetting::AppendBytesMax, limits.append_bytes),
+                (NodeSetting::InflightMessagesMax, limits.inflight_messages.into()),
+            ] {
+                drop(run.act(Action::Configure { node, setting, value }));
+            }
+        }
+    }
 }
 
 /// Returns the latest answer, or what a proof has shown. The story tells most of what lies between them.

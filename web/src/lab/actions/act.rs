@@ -4,7 +4,7 @@
 use crate::i18n;
 use crate::lab::director::challenge;
 use crate::lab::topology::links::{Cut, links};
-use crate::lab::{Lab, Wall};
+use crate::lab::{Lab, Wall, given};
 use crate::ui::format::with_capital;
 use crate::ui::geometry::Line;
 use raft_sim::{Action, DiskSettings, NodeId, Observed, Running};
@@ -31,6 +31,7 @@ impl Lab {
                     .credit_user(self.history.run.cluster().journal().get(event));
                 self.narration.notice = None;
                 self.fork(before, at);
+                given::end_staging(self);
                 self.check_lesson_progress();
                 challenge::note_move(self, place);
                 true

@@ -150,3 +150,16 @@ fn proof_tells_of_the_leader_that_comes_between() {
         assert!(frames.count() >= 20, "{says}");
     }
 }
+
+#[test]
+fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
+    for millis in (5..400).step_by(15) {
+        let mut lab = lab_with(TWO_ROUNDS);
+        prove(&mut lab, Proof::Loss(NodeId(2), Index(1)));
+        lab.advance_to(Instant(millis * 1_000));
+        assert!(lab.act(Action::MendAll));
+        lab.act_all(lab.cluster().leader().map(|node| Action::Stop { node }));
+        lab.advance_to(Instant(3_000_000));
+        assert!(lab.cluster().leader().is_some(), "{millis} ms");
+    }
+}
