@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"LAB/labrpc"
 	raft "LAB/raft"
@@ -47,6 +48,8 @@ type Service struct {
 	snapshots chan Message
 	// If not 0, a snapshot follows each index that is a multiple of this.
 	snapshotEvery int32
+	// After the next command, applyCh is not read for this long.
+	pauseMs int32
 
 	mutex sync.Mutex
 	// The clients that wait, by their commands.
@@ -202,6 +205,7 @@ func (s *Service) apply(message reflect.Value) {
 	if every := int(atomic.LoadInt32(&s.snapshotEvery)); every > 0 && s.applied > 0 && s.applied%every == 0 {
 		s.takeSnapshot()
 	}
+	time.Sleep(time.Duration(atomic.SwapInt32(&s.pauseMs, 0)) * time.Millisecond)
 }
 
 func (s *Service) submit(request Message, command int) {
@@ -235,6 +239,9 @@ func (s *Service) handle(message Message) {
 		} else {
 			s.snapshots <- message
 		}
+	case "pause_service":
+		atomic.StoreInt32(&s.pauseMs, int32(integer(message.Body["ms"])))
+		reply(message, Body{"type": "pause_service_ok"})
 	case "crash":
 		var state interface{}
 		persister := s.persister

@@ -57,7 +57,13 @@ impl Lab {
         let failed = |error: io::Error| {
             Problem::Start(format!("cannot prepare the lab in {}: {error}", path.display()))
         };
-        let package = find(&path.canonicalize().map_err(failed)?).ok_or_else(|| {
+        // A canonical path on Windows begins with `\\?\`, which Go takes for another directory.
+        let absolute = if cfg!(windows) {
+            std::path::absolute(path)
+        } else {
+            path.canonicalize()
+        };
+        let package = find(&absolute.map_err(failed)?).ok_or_else(|| {
             Problem::Usage(format!(
                 "{} has no lab: name the directory that has raft/raft.go or raft1/raft.go",
                 path.display()
@@ -66,7 +72,9 @@ impl Lab {
         let layout = Layout::of(package).map_err(failed)?;
         let directory = TempDirectory::new().map_err(failed)?;
         write_overlay(&layout, directory.path()).map_err(failed)?;
-        let binary = directory.path().join("node");
+        let binary = directory
+            .path()
+            .join(format!("node{}", std::env::consts::EXE_SUFFIX));
         compile(&layout, directory.path(), &binary, &limits)?;
         let mut program = Program::new(vec![binary.into()], limits);
         program.is_lab = true;
@@ -151,7 +159,7 @@ fn write_overlay(layout: &Layout, directory: &Path) -> io::Result<()> {
             .replace("\"LAB/", &format!("\"{prefix}"))
     };
 
-    // An empty replacement deletes a file.
+    // Go compares paths as text, so these are relative to its working directory. An empty replacement deletes a file.
     let mut replace = BTreeMap::<PathBuf, PathBuf>::new();
     let tester = sources(&root.join("tester1"))?;
     // Since 2025, the tester needs a module from the internet. Before, it can stay.
@@ -163,7 +171,9 @@ fn write_overlay(layout: &Layout, directory: &Path) -> io::Result<()> {
             .zip(needed)
             .filter_map(|(file, is_needed)| (!is_needed).then_some(file));
         let removed = unused.chain(tester.iter().filter(|(path, _)| !path.ends_with("persister.go")));
-        replace.extend(removed.map(|(path, _)| (path.clone(), PathBuf::new())));
+        replace.extend(
+            removed.map(|(path, _)| (path.strip_prefix(root).unwrap_or(path).to_owned(), PathBuf::new())),
+        );
     }
     let network =
         read(&root.join("labrpc/labrpc.go"))?.replace("*ClientEnd) Call(", "*ClientEnd) replacedCall(");
@@ -173,7 +183,7 @@ fn write_overlay(layout: &Layout, directory: &Path) -> io::Result<()> {
     for (number, (path, text)) in added.into_iter().enumerate() {
         let file = directory.join(format!("{number}.go"));
         fs::write(&file, text)?;
-        replace.insert(root.join(path), file);
+        replace.insert(path.into(), file);
     }
     let overlay = serde_json::to_vec(&BTreeMap::from([("Replace", replace)]))?;
     fs::write(directory.join("overlay.json"), overlay)
@@ -206,7 +216,9 @@ fn compile(layout: &Layout, directory: &Path, binary: &Path, limits: &Limits) ->
     go.arg("-o")
         .arg(binary)
         .arg("./raftarium_check")
-        .current_dir(&layout.root);
+        .current_dir(&layout.root)
+        // The shell's value may lead there through a symbolic link, and so lie outside GOPATH.
+        .env("PWD", &layout.root);
     let (is_built, output) = run(&mut go, directory, limits)?;
     if is_built {
         return Ok(());

@@ -3,6 +3,7 @@
 use super::{CommandOutput, check_in, command, files, new_directory, verdicts};
 use raft_check::{Lab, Launch, Limits, Nodes, Output};
 use serde_json::{Value, json};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -217,6 +218,36 @@ fn lab_of_2020_builds_without_a_module() {
 
 #[test]
 #[ignore = "needs Go"]
+fn lab_builds_behind_a_symbolic_link() {
+    // With the last prefix, the lab needs GOPATH.
+    for (is_since_2025, prefix, from) in [
+        (true, "6.5840/", "link/src"),
+        (true, "6.5840/", "outer"),
+        (false, "", "link/src"),
+    ] {
+        let directory = lab(
+            "lab-linked",
+            is_since_2025,
+            &ELECTIONS_SOURCE.replace("6.5840/", prefix),
+        );
+        let links = new_directory("lab-links");
+        std::fs::create_dir(links.join("outer")).unwrap();
+        symlink(&directory, links.join("link")).unwrap();
+        symlink(directory.join("src"), links.join("outer/src")).unwrap();
+        // The name of an exam is checked after the build.
+        let mut check = command("check --only nothing --lab .");
+        check.current_dir(links.join(from)).env("PWD", links.join(from));
+        let ran = CommandOutput::from(check.output().unwrap());
+        assert!(ran.err.contains("there is no exam"), "{from}: {}", ran.err);
+
+        std::fs::remove_file(directory.join("src/labgob/labgob.go")).unwrap();
+        let ran = CommandOutput::from(check.output().unwrap());
+        assert!(ran.err.contains("does not compile"), "{from}: {}", ran.err);
+    }
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn lab_for_a_newer_go_is_told_so() {
     let directory = lab(
         "lab-newer",
@@ -354,4 +385,15 @@ fn adapter_calls_the_lab_as_its_tester_does() {
         assert_eq!(restored["is_damaged"] == true, value.is_none(), "{index}");
         assert_eq!(ask(nodes, &read, "read_ok")["value"], json!(value));
     }
+
+    ask(
+        nodes,
+        &json!({ "type": "pause_service", "ms": 200 }),
+        "pause_service_ok",
+    );
+    let before = nodes.now();
+    for value in [70_003, 70_004] {
+        ask(nodes, &json!({ "type": "write", "value": value }), "write_ok");
+    }
+    assert!(nodes.now() >= before + Duration::from_millis(200));
 }
