@@ -114,6 +114,7 @@ impl Launch for Program {
             running: BTreeMap::new(),
             sender,
             lines,
+            peeked: None,
             directory: if self.is_lab {
                 Directory::empty()
             } else {
@@ -123,8 +124,8 @@ impl Launch for Program {
     }
 }
 
-/// A line of a process with this id. `None` is the end of its output.
-type Line = (u32, Option<Output>);
+/// A line of a process with this id, and when it was read. `None` is the end of its output.
+type Line = (u32, Option<Output>, Instant);
 
 struct Processes<'a> {
     program: &'a Program,
@@ -132,6 +133,7 @@ struct Processes<'a> {
     running: BTreeMap<usize, Process>,
     sender: SyncSender<Line>,
     lines: Receiver<Line>,
+    peeked: Option<Line>,
     /// Dropped after the processes.
     directory: io::Result<Directory>,
 }
@@ -203,9 +205,9 @@ impl Process {
                     "" => return true,
                     text => Output::Line(text.to_owned()),
                 };
-                sender.send((id, Some(output))).is_ok()
+                sender.send((id, Some(output), Instant::now())).is_ok()
             });
-            sender.send((id, None))
+            sender.send((id, None, Instant::now()))
         })?;
         thread::Builder::new().spawn(move || {
             read_lines(errors, |line| {
@@ -298,10 +300,16 @@ impl Nodes for Processes<'_> {
     fn next(&mut self, until: Duration) -> Result<Option<(usize, Output)>, Problem> {
         loop {
             self.program.limits.check()?;
-            let Some(left) = until.checked_sub(self.now()) else {
-                return Ok(None);
-            };
-            let Ok((id, output)) = self.lines.recv_timeout(left.min(POLL_INTERVAL)) else {
+            let left = until.saturating_sub(self.now());
+            if self.peeked.is_none() {
+                self.peeked = self.lines.recv_timeout(left.min(POLL_INTERVAL)).ok();
+            }
+            // A line that came in time counts, even if this thread has stalled since.
+            let is_in_time = |(_, _, at): &mut Line| at.duration_since(self.started) <= until;
+            let Some((id, output, _)) = self.peeked.take_if(is_in_time) else {
+                if left.is_zero() {
+                    return Ok(None);
+                }
                 continue;
             };
             if let Some(Output::Line(line)) = &output
@@ -326,5 +334,25 @@ impl Nodes for Processes<'_> {
             return (Vec::new(), 0);
         };
         (stderr.lines.iter().cloned().collect(), stderr.count)
+    }
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::{Duration, Launch, Limits, Output, POLL_INTERVAL, Program, thread};
+
+    #[test]
+    fn line_that_came_in_time_is_returned_after_the_deadline() {
+        let program = Program::new(vec!["yes".into()], Limits::default());
+        let mut nodes = program.nodes();
+        nodes.start(0).unwrap();
+        let first = (0..1_000).find_map(|_| {
+            let until = nodes.now();
+            thread::sleep(POLL_INTERVAL);
+            nodes.next(until).unwrap()
+        });
+        assert_eq!(first, Some((0, Output::Line("y".to_owned()))));
+        assert_eq!(nodes.next(Duration::ZERO), Ok(None));
     }
 }
