@@ -88,6 +88,9 @@ pub struct Finding {
     pub messages: Vec<(String, String)>,
     #[serde(skip)]
     pub trace: Option<Trace>,
+    /// The node and the index of the entry that the reason names, for the trace's last step.
+    #[serde(skip)]
+    pub named_entry: Option<(usize, u32)>,
 }
 
 impl Finding {
@@ -99,6 +102,7 @@ impl Finding {
             hint: None,
             messages: Vec::new(),
             trace: None,
+            named_entry: None,
         }
     }
 }
@@ -106,6 +110,8 @@ impl Finding {
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Report {
+    /// The ids that `init` gives the nodes A to E.
+    pub node_ids: Vec<String>,
     /// The `type` of each kind of request that was understood.
     pub understood: Vec<String>,
     /// The index of the first entry with a command, as the program counts. `None` if it has sent none.

@@ -128,6 +128,9 @@ fn describe(transcript: &Transcript, number: usize) -> String {
                 (None, _) => "answered",
             };
             match reply.term.filter(|term| *term != request.term) {
+                term if transcript.events[number].is_late => {
+                    format!("{word} (term {}, delayed)", term.unwrap_or(request.term))
+                }
                 Some(term) => format!("{word} (term {term})"),
                 None => word.to_owned(),
             }
@@ -144,6 +147,22 @@ fn describe(transcript: &Transcript, number: usize) -> String {
         Meaning::TakeSnapshot => "take a snapshot".to_owned(),
         Meaning::State(..) | Meaning::Other => String::new(),
     }
+}
+
+/// Returns the first log index in a reason, before any lines of standard error.
+fn first_named_index(reason: &str) -> Option<i64> {
+    let line = reason.lines().next()?.to_lowercase();
+    let words: Vec<_> = line.split([' ', '.', ',', ':']).collect();
+    (0..words.len()).find_map(|start| match words[start..] {
+        ["entry" | "index", number, ..] | ["end" | "ends", "at", number, ..] | ["up", "to", number, ..] => {
+            number
+                .parse::<u32>()
+                .ok()
+                .filter(|index| *index > 0)
+                .map(i64::from)
+        }
+        _ => None,
+    })
 }
 
 pub(crate) struct Evidence<'a> {
@@ -163,8 +182,15 @@ impl Evidence<'_> {
             shown: BTreeSet::from_iter([self.shown.clone(), self.election()].concat())
                 .into_iter()
                 .collect(),
+            index: self.index.or_else(|| first_named_index(&finding.reason)),
             ..*self
         };
+        let accused = match self.shown.last().map(|last| self.transcript.events[*last].from) {
+            _ if self.is_exam => Some(0),
+            Some(Endpoint::Node(node)) => Some(node),
+            _ => None,
+        };
+        finding.named_entry = accused.zip(all.index.and_then(|index| u32::try_from(index).ok()));
         finding.messages = all.lines();
         finding.trace = Some(Trace {
             exam: finding.rule.name.clone(),
@@ -235,7 +261,7 @@ impl Evidence<'_> {
     fn text(&self, number: usize) -> String {
         let event = &self.transcript.events[number];
         let delivery_note = match event {
-            Event { is_late: true, .. } => " (delayed)",
+            Event { is_late: true, .. } if event.reply().is_none() => " (delayed)",
             Event {
                 is_delivered: false, ..
             } if self.shown.last() != Some(&number) => " (lost)",
@@ -244,26 +270,36 @@ impl Evidence<'_> {
         describe(self.transcript, number) + delivery_note
     }
 
+    fn request_of(&self, reply: usize) -> Option<usize> {
+        match &self.transcript.events[reply].meaning {
+            Meaning::Reply(reply) => Some(reply.request),
+            Meaning::Answer(asked, _) => Some(*asked),
+            _ => None,
+        }
+    }
+
+    /// Quotes the request of a reply, unless it is shown right before it.
+    fn reply_note(&self, number: usize) -> String {
+        let previous = self.shown.iter().rfind(|shown| **shown < number);
+        let asked = self.request_of(number).filter(|asked| Some(asked) != previous);
+        asked.map_or_else(String::new, |asked| {
+            format!(", to \"{}\"", describe(self.transcript, asked))
+        })
+    }
+
     /// A line for each request, with its reply if that follows at once.
     fn lines(&self) -> Vec<(String, String)> {
         let (mut lines, mut shown) = (Vec::new(), self.shown.iter().copied().peekable());
         let event = |number: usize| &self.transcript.events[number];
         while let Some(number) = shown.next() {
-            let answered = |later: usize| match &event(later).meaning {
-                Meaning::Reply(reply) => Some(reply.request),
-                Meaning::Answer(asked, _) => Some(*asked),
-                _ => None,
-            };
-            let answer = shown.next_if(|next| answered(*next) == Some(number));
+            let answer = shown.next_if(|next| self.request_of(*next) == Some(number));
             let answer =
                 answer.map(|answer| format!("{}: {}", self.name(event(answer).from), self.text(answer)));
-            let reply_note =
-                answered(number).map(|asked| format!(", to \"{}\"", describe(self.transcript, asked)));
             let text = format!(
                 "{:<13} {}{}",
                 self.route(event(number)),
                 self.text(number),
-                reply_note.unwrap_or_default()
+                self.reply_note(number)
             );
             lines.push((text, answer.unwrap_or_default()));
         }
@@ -290,7 +326,7 @@ impl Evidence<'_> {
                 steps.push(Step {
                     ms: u32::try_from(event.at.as_millis()).unwrap_or(u32::MAX),
                     route: self.route(event),
-                    text: self.text(number),
+                    text: self.text(number) + &self.reply_note(number),
                     json: printable(&event.line, 4_000),
                     stderr: stderr.split_off(stderr.len().saturating_sub(20)),
                     rows: rows.next().unwrap_or_default(),

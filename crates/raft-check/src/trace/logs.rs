@@ -26,8 +26,10 @@ pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<R
     let all = steps.iter().flat_map(|(_, logs)| logs);
     let longest = all.map(Log::last).max().unwrap_or(0);
     let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - LOG_COLUMNS + 1).max(1);
+    // Where nodes disagree about an entry, its command says more than the snapshot around it.
+    let disputed = evidence.index.filter(|_| !evidence.is_exam);
     let rows = |(number, logs): &(usize, Vec<Log>)| {
-        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.uncertain);
+        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.uncertain, disputed);
         logs.iter().zip(&run.logs).map(row).collect()
     };
     steps.iter().map(rows).collect()
@@ -50,6 +52,9 @@ struct Log {
     commit: i64,
     /// Entries up to here may be in a snapshot.
     commit_max: i64,
+    applied: i64,
+    /// The last index of a snapshot that it has taken, sent or installed.
+    snapshot: i64,
     entries: BTreeMap<i64, KnownEntry>,
     /// Entries that the node had confirmed, and has just been seen to lack.
     lost: BTreeMap<i64, Entry>,
@@ -62,7 +67,7 @@ struct Log {
 impl Log {
     fn last(&self) -> i64 {
         let indexes = self.entries.keys().chain(self.lost.keys());
-        indexes.copied().max().unwrap_or(0)
+        indexes.copied().fold(self.snapshot, i64::max)
     }
 
     const fn advance_term(&mut self, term: i64) {
@@ -73,6 +78,10 @@ impl Log {
 
     fn commit(&mut self, index: i64) {
         (self.commit, self.commit_max) = (self.commit.max(index), self.commit_max.max(index));
+    }
+
+    fn note_snapshot(&mut self, index: i64) {
+        self.snapshot = self.snapshot.max(index);
     }
 
     fn term_at(&self, index: i64) -> Option<i64> {
@@ -91,6 +100,9 @@ impl Log {
 
     /// Notes that the entries from `first` are gone. So may be all that have not been seen since these were.
     fn mark_lost_from(&mut self, first: i64) {
+        if first <= self.snapshot {
+            self.snapshot = 0;
+        }
         let Some((_, &KnownEntry { proof_event, .. })) = self.entries.range(first..).next() else {
             return;
         };
@@ -140,15 +152,18 @@ impl Log {
             if self.term_at(index).is_some_and(|term| term != entry.term) {
                 self.mark_lost_from(index);
             }
-            // Terms never fall along a log.
+            // Terms never fall along a log, but a node may wrongly keep older entries after a snapshot.
             let before = self.entries.range(..index).next_back();
-            if before.is_some_and(|(_, known)| known.entry.term > entry.term) {
+            if before.is_some_and(|(before, known)| *before > self.snapshot && known.entry.term > entry.term)
+            {
                 self.mark_uncertain(|before, _| before < index);
             }
             self.store(index, entry, number);
         }
-        if request.kind == Kind::Vote {
-            self.mark_lost_from(request.index + 1);
+        match request.kind {
+            Kind::Vote => self.mark_lost_from(request.index + 1),
+            Kind::Snapshot => self.note_snapshot(request.index),
+            _ => {}
         }
     }
 
@@ -161,21 +176,40 @@ impl Log {
         (request.numbered()).for_each(|(index, entry)| self.store(index, entry, number));
     }
 
-    /// Learns that the node has taken a snapshot from the leader with the log `leader`.
-    fn on_snapshot_installed(&mut self, request: &Request, leader: &Self, number: usize) {
+    /// Learns that the node has taken a snapshot from the leader with the log `leader`. Its `next` request may show
+    /// that it has kept entries which it had to discard.
+    fn on_snapshot_installed(
+        &mut self,
+        request: &Request,
+        leader: &Self,
+        next: Option<&Request>,
+        number: usize,
+    ) {
         if self.matches(request) {
             self.refresh_proof(request.index, number);
         } else if request.index > self.commit_max {
-            self.entries.clear();
+            let kept_end = next
+                .filter(|next| self.matches(next))
+                .map_or(0, |next| next.index);
+            let mut kept = std::mem::take(&mut self.entries);
+            kept.retain(|index, _| (request.index + 1..=kept_end).contains(index));
             if leader.matches(request) {
                 let covered = leader.entries.range(..=request.index);
                 covered.for_each(|(index, known)| self.store(*index, known.entry, number));
             }
+            self.entries.append(&mut kept);
+            self.note_snapshot(request.index);
         }
     }
 
     /// The row after the event `number`. `uncertain` is from the end of the run.
-    fn row(&self, first: i64, number: usize, uncertain: &BTreeSet<(i64, usize)>) -> Row {
+    fn row(
+        &self,
+        first: i64,
+        number: usize,
+        uncertain: &BTreeSet<(i64, usize)>,
+        disputed: Option<i64>,
+    ) -> Row {
         let unsigned = |number: i64| u32::try_from(number).unwrap_or(0);
         let cell = |index| {
             let is_proved = |known: &&KnownEntry| {
@@ -186,17 +220,18 @@ impl Log {
             Cell {
                 index: unsigned(index),
                 term: entry.map(|entry| unsigned(entry.term)),
-                text: entry
-                    .and_then(|entry| entry.value)
-                    .map(|value| format!("x={value}"))
-                    .unwrap_or_default(),
+                text: match entry.and_then(|entry| entry.value) {
+                    Some(value) if index > self.snapshot || disputed == Some(index) => format!("x={value}"),
+                    _ if index <= self.snapshot => "snapshot".to_owned(),
+                    _ => String::new(),
+                },
                 is_lost: self.lost.contains_key(&index),
             }
         };
         Row {
             term: unsigned(self.term),
             leads: self.leads,
-            commit: unsigned(self.commit),
+            commit: unsigned(self.commit.max(self.snapshot)),
             cells: (first..=self.last().min(first + LOG_COLUMNS - 1))
                 .map(cell)
                 .collect(),
@@ -221,7 +256,10 @@ impl Run<'_> {
         };
         let log = &mut self.logs[node];
         match &event.meaning {
-            Meaning::Restart => (log.term, log.leads, log.led_term, log.commit) = (0, false, 0, 0),
+            Meaning::Restart => {
+                (log.term, log.leads, log.led_term, log.commit, log.applied) = (0, false, 0, 0, 0)
+            }
+            Meaning::TakeSnapshot => log.note_snapshot(log.applied),
             Meaning::State(term, entries) => {
                 *log = Log::default();
                 (log.term, log.set_at_event) = (*term, number);
@@ -237,6 +275,7 @@ impl Run<'_> {
                     log.entries.split_off(index);
                 }
                 log.commit(*index);
+                log.applied = *index;
             }
             Meaning::Restored(index) => {
                 let delivers_snapshot = |event: &&Event| {
@@ -250,6 +289,7 @@ impl Run<'_> {
                     self.install(node, asked, number);
                 }
                 self.logs[node].commit(*index);
+                self.logs[node].note_snapshot(*index);
             }
             Meaning::Request(request) => log.on_request_sent(request, number),
             Meaning::Reply(reply) => self.learn_reply(node, reply, number),
@@ -260,7 +300,11 @@ impl Run<'_> {
     fn install(&mut self, node: usize, asked: &Event, number: usize) {
         if let (Endpoint::Node(leader), Some(request)) = (asked.from, asked.request()) {
             let leader = self.logs[leader].clone();
-            self.logs[node].on_snapshot_installed(request, &leader, number);
+            let later = self.transcript.events[number..=self.last].iter();
+            let next = later
+                .filter(|event| event.from == Endpoint::Node(node))
+                .find_map(Event::request);
+            self.logs[node].on_snapshot_installed(request, &leader, next, number);
         }
     }
 

@@ -44,9 +44,13 @@ fn inconsistency(trace: &Trace, step: &Step, node: usize) -> Option<&'static str
     let drawn_end = entries.last().map_or("is empty".to_owned(), |(index, term)| {
         format!("ends at {index} (term {term})")
     });
+    let after_snapshot = row
+        .cells
+        .iter()
+        .filter(|cell| !cell.is_lost && cell.text != "snapshot");
     let inconsistencies = [
         (
-            !entries.is_sorted_by_key(|(_, term)| *term),
+            !after_snapshot.filter_map(|cell| cell.term).is_sorted(),
             "the terms of its log fall",
         ),
         (
@@ -97,6 +101,55 @@ fn delayed_success_shows_the_entries_of_its_request() {
         [true, false, false, true, false]
     );
     assert!(intact_entries(&rows[1]).count() >= 3);
+    let names_its_request = |step: &Step| {
+        step.text
+            .starts_with("success (term 1, delayed), to \"term 1: append")
+    };
+    assert!(trace.steps.iter().any(names_its_request), "{trace:#?}");
+}
+
+#[test]
+fn snapshot_is_drawn_with_the_entries_that_were_wrongly_kept() {
+    let keeps_old_entries = Core {
+        translator: |body, is_outgoing| {
+            if is_outgoing && body["last_log_index"] == 2 && body["last_log_term"] == 3 {
+                (body["last_log_index"], body["last_log_term"]) = (4.into(), 2.into());
+            }
+            true
+        },
+        ..Core::default()
+    };
+    let report = report(&keeps_old_entries, &["conflicting-snapshot"]);
+    let finding = &report.exams[0];
+    let rows = &finding.trace.as_ref().unwrap().steps.last().unwrap().rows;
+    let texts = |row: &Row| row.cells.iter().map(|cell| cell.text.clone()).collect::<Vec<_>>();
+    assert_eq!(texts(&rows[2]), ["snapshot"; 2]);
+    assert_eq!(
+        texts(&rows[0]),
+        [&texts(&rows[2])[..], &texts(&rows[1])[2..]].concat()
+    );
+    assert_eq!(terms(&rows[0]), "2 3 2 2");
+    assert_eq!(finding.named_entry, Some((0, 4)), "{}", finding.reason);
+}
+
+#[test]
+fn named_entry_of_a_cluster_run_is_in_the_log_of_the_accused_node() {
+    let core = |seed| Core {
+        seed,
+        ..without("vote_checks_log")
+    };
+    let mut findings = (0..12).flat_map(|seed| report(&core(seed), &["cluster-run"]).exams);
+    let finding = findings
+        .find(|finding| finding.rule.title.starts_with("Leader Completeness"))
+        .unwrap();
+    let (node, index) = finding.named_entry.unwrap();
+    let last = finding.trace.as_ref().unwrap().steps.last().unwrap();
+    let (_, term) = intact_entries(&last.rows[node])
+        .find(|(at, _)| *at == index)
+        .unwrap();
+    assert_eq!(sender(last), Some(node));
+    assert!(finding.reason.starts_with(&format!("Entry {index} ")));
+    assert!(finding.reason.contains(&format!("an entry of term {term} there")));
 }
 
 #[test]

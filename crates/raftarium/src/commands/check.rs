@@ -1,6 +1,7 @@
 //! `raftarium check`: checks the user's own Raft.
 
 mod course;
+mod names;
 mod report;
 
 use crate::arguments::values::number;
@@ -10,7 +11,9 @@ use crate::output::progress::Progress;
 use crate::output::terminal::{self, say};
 use crate::{CommonOptions, Outcome};
 use course::Course;
+use names::Names;
 use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
+use raft_tape::Trace;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -106,16 +109,22 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
         return Ok(Outcome::Success);
     }
     let report = check(args, stop)?;
-    let (traces, error) = save_traces(&report, &args.traces);
+    let names = if args.lab.is_some() {
+        Names::of_lab()
+    } else {
+        Names::of_program(report.node_ids.clone())
+    };
+    let (traces, error) = save_traces(&report, &names, &args.traces);
     let course = args.lab.as_deref().map(Course::of_lab);
     if common.json {
         let mut document = serde_json::json!(report);
         let topics = report.exams.iter().map(|exam| exam.rule.topic);
         add_parts(&mut document, topics, course.unwrap_or(Course::SINCE_2024));
         (document["command"], document["traces"]) = ("check".into(), serde_json::json!(traces));
+        document["node_ids"] = names.ids.into();
         terminal::json(&document);
     } else {
-        report::print(&report, &args.subject(), &traces, course);
+        report::print(&report, &args.subject(), &traces, &names, course);
     }
     let outcome = match (report.count(Verdict::Broken), report.count(Verdict::Passed)) {
         (1.., _) => Outcome::Failure,
@@ -191,16 +200,31 @@ fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
     Ok(report?)
 }
 
+/// A trace with the optional fields by which the page labels its picture.
+#[derive(serde::Serialize)]
+struct TraceFile<'a> {
+    #[serde(flatten)]
+    trace: &'a Trace,
+    node_ids: &'a [String],
+    named_entry: Option<(usize, u32)>,
+}
+
 /// Returns the file of each exam that has a trace, and the first error.
-fn save_traces(report: &Report, directory: &Path) -> (report::Traces, Option<String>) {
+fn save_traces(report: &Report, names: &Names, directory: &Path) -> (report::Traces, Option<String>) {
     let (mut files, mut first_error) = (report::Traces::new(), None);
-    for trace in report.exams.iter().filter_map(|exam| exam.trace.as_ref()) {
+    for exam in report.exams.iter().map(|exam| names.in_finding(exam)) {
+        let Some(trace) = &exam.trace else { continue };
         let path: PathBuf = directory
             .join(format!("{}.trace", trace.exam))
             .components()
             .skip_while(|part| *part == std::path::Component::CurDir)
             .collect();
-        let bytes = serde_json::to_vec(trace).unwrap_or_default();
+        let file = TraceFile {
+            trace,
+            node_ids: &names.ids,
+            named_entry: exam.named_entry,
+        };
+        let bytes = serde_json::to_vec(&file).unwrap_or_default();
         match std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, bytes)) {
             Ok(()) => drop(files.insert(trace.exam.clone(), path.display().to_string())),
             Err(error) => drop(first_error.get_or_insert(format!(

@@ -1,6 +1,7 @@
 //! Prints the result of `raftarium check`.
 
-use super::course::{Course, with_server_numbers};
+use super::course::Course;
+use super::names::Names;
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_check::{Finding, Report, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,8 +22,8 @@ pub(super) fn quoted(word: &str) -> String {
     format!("'{}'", word.replace('\'', "'\\''").replace(char::is_control, "?"))
 }
 
-/// With a `course`, the report uses its parts and its numbers of servers.
-pub(super) fn print(report: &Report, subject: &str, traces: &Traces, course: Option<Course>) {
+/// With a `course`, the report uses its parts.
+pub(super) fn print(report: &Report, subject: &str, traces: &Traces, names: &Names, course: Option<Course>) {
     if report.exams.is_empty() && course.is_some() {
         return say!(
             "That exam does not apply to this lab. Snapshots need a method `Snapshot`, and the lab has no reads."
@@ -34,13 +35,10 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces, course: Opt
         );
     }
     print_summary(report, course);
-    let in_course_terms = |exam: &Finding| course.map_or_else(|| exam.clone(), |_| with_server_numbers(exam));
-    let exams: Vec<_> = report.exams.iter().map(in_course_terms).collect();
+    let exams: Vec<_> = report.exams.iter().map(|exam| names.in_finding(exam)).collect();
     let with = |verdict| exams.iter().filter(move |exam| exam.verdict == verdict);
-    if course.is_some() && with(Verdict::Broken).chain(with(Verdict::CannotTell)).count() > 0 {
-        say!(
-            "{DIM}In an exam, you are server 0. Traces have letters for servers: A is 0, B is 1, C is 2, and so on.{DIM:#}"
-        );
+    if with(Verdict::Broken).chain(with(Verdict::CannotTell)).count() > 0 {
+        say!("{DIM}In an exam, you are {}.{DIM:#}", names.in_route("you"));
     }
     let mut stderr = ShownStderrLines::default();
     for (number, exam) in with(Verdict::Broken).enumerate() {

@@ -56,6 +56,8 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
     assert_eq!(ran.status, Some(1), "{}{}", ran.out, ran.err);
     for text in [
         "BROKEN  A late append must not delete newer entries (§5.3)",
+        "n2 -> n1",
+        "You refused n2's append.",
         "Likely cause: You cut the log",
         "See it: raftarium open late-append.trace",
     ] {
@@ -68,6 +70,10 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
     let ran = check_in(&directory, &format!("--no-hints {again}"));
     let trace = std::fs::read_to_string(directory.join("late-append.trace")).unwrap();
     assert!(ran.out.contains("BROKEN") && trace.contains("entry 4"));
+    assert!(raft_tape::Trace::is_trace(trace.as_bytes()));
+    for text in ["n2 -> n1", r#""node_ids":["n1","n2","#, r#""named_entry":[0,3]"#] {
+        assert!(trace.contains(text), "{text}: {trace}");
+    }
     assert!(!(ran.out + &trace).contains("You cut the log"));
 }
 
@@ -136,12 +142,19 @@ fn report_on_a_lab_has_its_parts_and_its_numbers_of_servers() {
         "(2A, §5.2)",
         "server 2 -> server 0  term 2: vote for me? My log is empty   server 0: granted",
         "You had already voted for server 1 in that term",
-        "A is 0, B is 1",
+        "you are server 0.",
     ] {
         assert!(ran.out.contains(text), "{text}: {}{}", ran.out, ran.err);
     }
     let trace = std::fs::read_to_string(directory.join("one-vote.trace")).unwrap();
-    assert!(trace.contains("C -> you") && !trace.contains("server 2"));
+    for text in [
+        "server 2 -> server 0",
+        "voted for server 1",
+        r#""node_ids":["0","1","#,
+    ] {
+        assert!(trace.contains(text), "{text}: {trace}");
+    }
+    assert!(!trace.contains("n3"), "{trace}");
 }
 
 #[test]
