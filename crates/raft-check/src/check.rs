@@ -1,14 +1,13 @@
 //! Runs the parts of a check, several exams at a time.
 
 use crate::cluster_run::{self, Faults};
-use crate::exam::{Exam, Outcome, append_sentence};
+use crate::exam::{Exam, Outcome, append_sentence, name_each_bug_once};
 use crate::listen;
-use crate::message::Meaning;
+use crate::missing::{self, needs_mapping};
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Report, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Mapping, Spelling};
-use crate::trace::Evidence;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 #[derive(Clone, Debug)]
@@ -105,8 +104,11 @@ pub fn check(
     let (mut jobs, others): (Vec<_>, Vec<_>) = (Job::all().into_iter())
         .filter(|job| applies(job, spelling))
         .partition(|job| is_chosen(&job.rule()));
-    // The cluster runs take longest, so they start first.
-    jobs.sort_by_key(|job| matches!(job, Job::Exam(_)));
+    // The cluster runs and the table take longest, so they start first.
+    jobs.sort_by_key(|job| match job {
+        Job::ClusterRun(_) => 0,
+        Job::Exam(exam) => 1 + u8::from(!exam.is_table()),
+    });
     let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
     let work = || {
         let mut findings = Vec::new();
@@ -128,7 +130,8 @@ pub fn check(
         });
         results.collect::<Result<Vec<Vec<Outcome>>, Problem>>()
     })?;
-    let outcomes: Vec<_> = outcomes.into_iter().flatten().collect();
+    let mut outcomes: Vec<_> = outcomes.into_iter().flatten().collect();
+    name_each_bug_once(&mut outcomes);
     let mut verdicts: BTreeMap<_, _> = (outcomes.iter())
         .map(|outcome| (outcome.finding.rule.name.clone(), outcome.finding.verdict))
         .collect();
@@ -154,13 +157,16 @@ pub fn check(
         }
     }
     Ok(Report {
+        node_ids: (0..5).map(|node| spelling.reader.dialect.name(node)).collect(),
         understood: spelling.writer.types(),
         first_index: spelling
             .has(Ability::Replicates)
             .then_some(spelling.reader.previous.offset + 1),
         election_timeout_ms: spelling.timeout.as_millis(),
-        draft_mapping: (needs_mapping(spelling) || spelling.doubts.fields(true).is_some())
-            .then(|| spelling.doubts.draft(&settings.mapping)),
+        draft_mapping: (needs_mapping(spelling)
+            || missing::may_hide_snapshots(spelling)
+            || spelling.doubts.fields(true).is_some())
+        .then(|| spelling.doubts.draft(&settings.mapping)),
         exams: findings,
     })
 }
@@ -170,6 +176,7 @@ fn refer_to_simpler_exam(
     Outcome {
         mut finding,
         simpler_exam,
+        ..
     }: Outcome,
     verdicts: &BTreeMap<String, Verdict>,
 ) -> Finding {
@@ -200,93 +207,12 @@ fn refer_to_simpler_exam(
     finding
 }
 
-fn needs_mapping(spelling: &Spelling) -> bool {
-    let is_understood = spelling.has(Ability::Votes) && spelling.has(Ability::Replicates);
-    !spelling.doubts.messages.is_empty() && !is_understood
-}
-
-/// Says what the calm run has shown that a correct Raft cannot do without this ability.
-fn observed_effect(ability: Ability, spelling: &Spelling) -> Option<&'static str> {
-    let applying_nodes: BTreeSet<_> = (spelling.fault_free_run.events.iter())
-        .filter(|event| matches!(event.meaning, Meaning::Applied(_, Some(_))))
-        .map(|event| event.from)
-        .collect();
-    if ability < Ability::Leads && spelling.has(Ability::Leads) {
-        return Some("a node became the leader");
-    }
-    (ability <= Ability::Replicates && applying_nodes.len() > 1).then_some("a follower applied a write")
-}
-
 fn applies(job: &Job, spelling: &Spelling) -> bool {
     job.needs().into_iter().all(|ability| match ability {
         Ability::Persists => spelling.supports("restart"),
         Ability::Snapshots => spelling.supports("snapshot"),
         _ => ability.missing().is_some() || spelling.has(ability),
     }) && (job.rule().topic != Topic::Reads || spelling.has(Ability::OwnClients))
-}
-
-/// Judges an exam that cannot be given, because the calm run has not shown something that it needs.
-fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spelling) -> Finding {
-    if let Some(obstacle) = &spelling.obstacle {
-        return Finding::new(rule, Verdict::CannotTell, obstacle);
-    }
-    if needs_mapping(spelling) {
-        let reason =
-            format!("In a calm cluster, {missing} in a way that was understood. A mapping would settle it.");
-        return Finding::new(rule, Verdict::CannotTell, reason);
-    }
-    if let Some(observed_effect) =
-        observed_effect(ability, spelling).filter(|_| spelling.has(Ability::Adapter))
-    {
-        let reason = format!(
-            "In a calm cluster, {observed_effect}, but as far as the checker can see, {missing}. Giving your messages the \
-             fields of Figure 2, with their meaning there, would settle it."
-        );
-        return Finding::new(rule, Verdict::CannotTell, reason);
-    }
-    let hang = spelling.hang.as_deref().unwrap_or_default();
-    // The lab's skeleton neither persists nor hangs, and persistence is written after elections and replication.
-    let seems_implemented =
-        spelling.has(Ability::Adapter) && (spelling.has(Ability::Persists) || !hang.is_empty());
-    match ability.first_exam().filter(|_| seems_implemented) {
-        None => Finding::new(
-            rule,
-            Verdict::NotWrittenYet,
-            format!("In a calm cluster, {missing}. {hang}").trim_end(),
-        ),
-        Some(first) if first != rule.name => Finding::new(
-            rule,
-            Verdict::CannotTell,
-            format!("In a calm cluster, {missing}. Fix `{first}` first."),
-        ),
-        Some(_) => {
-            let (events, mut seen) = (&spelling.fault_free_run.events, BTreeSet::new());
-            let is_new = |number: &usize| match &events[*number].meaning {
-                Meaning::Request(request) => seen.insert((Some(request.kind), None)),
-                Meaning::Reply(reply) => seen.insert((
-                    spelling
-                        .fault_free_run
-                        .asked(reply)
-                        .map(|(_, request)| request.kind),
-                    Some(reply.is_success),
-                )),
-                Meaning::Write(_) => seen.insert((None, None)),
-                Meaning::Answer(asked, _) if matches!(events[*asked].meaning, Meaning::Write(_)) => {
-                    seen.insert((None, Some(None)))
-                }
-                _ => false,
-            };
-            let evidence = Evidence {
-                transcript: &spelling.fault_free_run,
-                nodes: 3,
-                shown: (0..events.len()).filter(is_new).collect(),
-                is_exam: false,
-                index: None,
-            };
-            let reason = format!("Three of your servers ran without any fault, twice, and {missing}. {hang}");
-            evidence.attach(Finding::new(rule, Verdict::Broken, reason.trim_end()))
-        }
-    }
 }
 
 fn run(job: &Job, launch: &dyn Launch, spelling: &Spelling, settings: &Settings) -> Result<Outcome, Problem> {
@@ -304,9 +230,13 @@ fn run(job: &Job, launch: &dyn Launch, spelling: &Spelling, settings: &Settings)
     ) {
         return cannot_tell(uncertainty);
     }
-    let mut missing = needs.iter().filter(|ability| !spelling.has(**ability));
-    if let Some((ability, text)) = missing.find_map(|ability| Some((*ability, ability.missing()?))) {
-        return Ok(without_ability(&rule, ability, text, spelling).into());
+    if let Some(finding) = missing::judge(&rule, &needs, spelling) {
+        return Ok(finding.into());
+    }
+    if let (Some(obstacle), Some(ability)) = (&spelling.obstacle, spelling.obstructed)
+        && needs.contains(&ability)
+    {
+        return cannot_tell(obstacle);
     }
     let outcome = match job {
         Job::Exam(exam) => exam.run_attempts(launch, spelling),

@@ -61,6 +61,14 @@ pub(crate) fn set(value: &mut Value, pointer: &str, new: Value) {
     }
 }
 
+pub(crate) fn remove(value: &mut Value, pointer: &str) {
+    if let Some((parent, key)) = pointer.rsplit_once('/')
+        && let Some(parent) = value.pointer_mut(parent).and_then(Value::as_object_mut)
+    {
+        parent.remove(&key.replace("~1", "/").replace("~0", "~"));
+    }
+}
+
 /// Makes a program's output safe for a terminal, and cuts it off after `max_chars` characters.
 pub(crate) fn printable(text: &str, max_chars: usize) -> String {
     let is_unsafe = |character: char| {

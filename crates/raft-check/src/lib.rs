@@ -19,6 +19,7 @@ mod json;
 mod lab;
 mod listen;
 mod message;
+mod missing;
 mod nodes;
 mod probe;
 mod program;

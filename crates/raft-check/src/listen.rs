@@ -3,6 +3,7 @@
 //! The run has two leaders and a node that falls behind, so that terms, ids and indexes vary. It ends early where a
 //! half-written Raft does.
 
+use crate::exam;
 use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request, WRITE_VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::probe;
@@ -19,7 +20,12 @@ const FIRST_ELECTION_TIMEOUT: Duration = Duration::from_secs(12);
 const VOTE_REQUESTS_MAX: usize = 40;
 const FLOOD_MESSAGES_PER_SECOND: usize = 1_000;
 /// The number of entries that exams can choose from.
-const SAMPLE_WRITES: i64 = 8;
+const SAMPLE_WRITES: usize = 8;
+/// The number of writes that are sent at once.
+const BURST_WRITES: usize = 6;
+const LEADERS: usize = 2;
+/// With more leaders than nodes, their ids cannot rise in step with their terms.
+const LEADERS_FOR_IDS: usize = NODES + 1;
 
 struct Listener<'a> {
     wire: Wire<'a>,
@@ -40,7 +46,8 @@ struct FaultFreeRun {
     heartbeat: Duration,
     persists: bool,
     hang: Option<String>,
-    has_crashed: bool,
+    /// A crash or a flood.
+    early_end: Option<Problem>,
 }
 
 pub(crate) fn listen(
@@ -52,7 +59,7 @@ pub(crate) fn listen(
         mapping: mapping.clone(),
         ..Reader::default()
     };
-    let mut fault_free_run = FaultFreeRun::run(launch, &reader, has_own_clients);
+    let mut fault_free_run = FaultFreeRun::run(launch, &reader, has_own_clients, LEADERS);
     // The other dialect may help a program. A lab that seems finished gets a second chance before it is blamed.
     let needs_retry = match &fault_free_run {
         Ok(fault_free_run) if has_own_clients => {
@@ -74,7 +81,7 @@ pub(crate) fn listen(
             },
             ..reader.clone()
         };
-        match FaultFreeRun::run(launch, &other, has_own_clients) {
+        match FaultFreeRun::run(launch, &other, has_own_clients, LEADERS) {
             Ok(better) if Some(better.health()) > fault_free_run.as_ref().ok().map(FaultFreeRun::health) => {
                 (reader, fault_free_run) = (other, Ok(better));
             }
@@ -82,11 +89,22 @@ pub(crate) fn listen(
             _ => {}
         }
     }
-    let fault_free_run = fault_free_run?;
-    let reader = calibrate(reader, &fault_free_run.events);
-    let transcript = Transcript::reread(&fault_free_run.events, &reader);
+    let mut fault_free_run = fault_free_run?;
+    let mut learned = fault_free_run.learn(&reader);
+    if learned.2.has_ambiguous_id()
+        && let Some(longer) = probe::none_if_crashed(FaultFreeRun::run(
+            launch,
+            &reader,
+            has_own_clients,
+            LEADERS_FOR_IDS,
+        ))?
+        && longer.health() >= fault_free_run.health()
+    {
+        (learned, fault_free_run) = (longer.learn(&reader), longer);
+    }
+    let (reader, transcript, writer) = learned;
     let mut spelling = Spelling {
-        writer: Writer::learn(&transcript, &reader),
+        writer,
         doubts: Doubts::find(&transcript, &reader),
         reader,
         abilities: Vec::new(),
@@ -100,6 +118,9 @@ pub(crate) fn listen(
                  and clients, and none of Maelstrom's services."
             )
         }),
+        obstructed: None,
+        takes_one_entry: false,
+        early_end: fault_free_run.early_end.as_ref().map(Problem::to_string),
         hang: fault_free_run.hang,
         fault_free_run: transcript,
     };
@@ -122,13 +143,19 @@ pub(crate) fn listen(
         if let Some(typo) = mapping.find_typo(&messages) {
             return Err(Problem::Usage(typo));
         }
+        if applies_batches_by_command(&spelling.fault_free_run) {
+            let text = "Your entries hold several writes. Send one `applied` for each entry, with the value of its latest write.";
+            spelling.obstacle = Some(text.to_owned());
+        }
         if probe::begins_with_a_log(launch, &spelling)? {
+            spelling.obstructed = Some(Ability::Campaigns);
             spelling.obstacle = Some(
                 "A fresh copy of your program began with the log of an earlier one. Keep its files in the current \
                  directory under the node's name, or in memory, and delete those that it has left."
                     .to_owned(),
             );
         } else if spelling.doubts.fields(false).is_none() {
+            spelling.takes_one_entry = exam::takes_one_entry(launch, &spelling)?;
             probe::learn_append_replies(launch, &mut spelling)?;
             let is_flag = spelling
                 .reader
@@ -138,6 +165,7 @@ pub(crate) fn listen(
             if !is_flag && !spelling.writer.has_accepted_entries() {
                 let text = "The checker has not learned which value in your replies to appends means success. Give them a \
                             field `success` that is true or false.";
+                spelling.obstructed = Some(Ability::Replicates);
                 spelling.obstacle = Some(text.to_owned());
             }
         }
@@ -149,7 +177,12 @@ impl FaultFreeRun {
     const FULL_HEALTH: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
     const SILENT_PROGRAM_HEALTH: (bool, bool, usize, bool) = (true, true, 0, false);
 
-    fn run(launch: &dyn Launch, reader: &Reader, has_own_clients: bool) -> Result<Self, Problem> {
+    fn run(
+        launch: &dyn Launch,
+        reader: &Reader,
+        has_own_clients: bool,
+        leaders: usize,
+    ) -> Result<Self, Problem> {
         let mut listener = Listener {
             wire: Wire::new(launch.nodes(), reader, NODES),
             isolated: None,
@@ -163,15 +196,16 @@ impl FaultFreeRun {
             // This is the second run, so the program is compiled.
             listener.wire.init_timeout = 2 * SLOW_INIT_THRESHOLD;
         }
-        let has_crashed = match listener.run() {
+        let early_end = match listener.run(leaders) {
             // The exams show which messages make it end.
             Err(problem @ (Problem::Exit(_) | Problem::Flood(_)))
                 if listener.isolated.is_some() || listener.heartbeat.is_some() =>
             {
-                matches!(problem, Problem::Exit(_))
+                Some(problem)
             }
-            other => other.map(|()| false)?,
+            other => other.map(|()| None)?,
         };
+        let has_crashed = matches!(early_end, Some(Problem::Exit(_)));
         Ok(Self {
             hang: (!has_crashed)
                 .then(|| listener.find_hang(has_own_clients))
@@ -181,8 +215,15 @@ impl FaultFreeRun {
             supports: std::mem::take(&mut listener.wire.supports),
             timeout: listener.timeout,
             heartbeat: listener.heartbeat.unwrap_or(listener.timeout / 3),
-            has_crashed,
+            early_end,
         })
+    }
+
+    fn learn(&self, reader: &Reader) -> (Reader, Transcript, Writer) {
+        let reader = calibrate(reader.clone(), &self.events);
+        let transcript = Transcript::reread(&self.events, &reader);
+        let writer = Writer::learn(&transcript, &reader);
+        (reader, transcript, writer)
     }
 
     /// Orders runs by how well they went: no crash, no message to a node that does not exist, the number of nodes that
@@ -202,12 +243,19 @@ impl FaultFreeRun {
         });
         let led: BTreeSet<_> = led.flat_map(|event| [event.from, event.to]).collect();
         (
-            !self.has_crashed,
+            !matches!(self.early_end, Some(Problem::Exit(_))),
             !self.events.iter().any(is_stray),
             senders.len() + led.len(),
             (self.events.iter()).any(|event| matches!(event.meaning, Meaning::Answer(_, Answer::Written))),
         )
     }
+}
+
+fn applies_batches_by_command(transcript: &Transcript) -> bool {
+    let requests = transcript.events.iter().filter_map(Event::request);
+    let batched: BTreeSet<_> = requests.flat_map(|request| &request.batched).collect();
+    (transcript.events.iter())
+        .any(|event| matches!(&event.meaning, Meaning::Applied(_, Some(value)) if batched.contains(value)))
 }
 
 fn is_unanswered(transcript: &Transcript, kind: Kind) -> bool {
@@ -222,7 +270,7 @@ fn is_unanswered(transcript: &Transcript, kind: Kind) -> bool {
 }
 
 impl Listener<'_> {
-    fn run(&mut self) -> Result<(), Problem> {
+    fn run(&mut self, leaders: usize) -> Result<(), Problem> {
         let early = self.wire.start_all()?;
         let started = self.wire.now();
         early.iter().for_each(|number| self.route(*number));
@@ -246,16 +294,22 @@ impl Listener<'_> {
         if self.leader.is_none() {
             return self.detect_flood();
         }
-        let replicates = self.write(1)? && self.write(1)? && self.write(SAMPLE_WRITES - 2)?;
-        if let (true, Some((_, leader))) = (replicates, self.leader) {
-            let read = self.wire.read(leader);
-            self.wait_for_answer(read)?;
+        let replicates = self.write(1)?;
+        if replicates {
+            self.write_samples()?;
+            self.read()?;
         }
         self.measure_heartbeat()?;
-        if self.replace_leader()? && replicates {
-            self.write(1)?;
-            self.write(1)?;
-            self.heal()?;
+        for _ in 1..leaders {
+            if !self.replace_leader()? {
+                return Ok(());
+            }
+            if replicates {
+                self.leave_behind()?;
+                self.heal()?;
+            }
+        }
+        if replicates {
             // An election in between may give the lead to a node that still has the entries.
             for _ in 0..3 {
                 let transcript = &self.wire.transcript;
@@ -358,10 +412,67 @@ impl Listener<'_> {
             .map(|(_, answer)| answer.clone()))
     }
 
-    /// Writes at the leader. Returns whether the last value was sent to a follower.
-    fn write(&mut self, count: i64) -> Result<bool, Problem> {
+    /// Writes until there are enough entries with one write each.
+    fn write_samples(&mut self) -> Result<(), Problem> {
+        if !(self.write(1)? && self.write(BURST_WRITES)?) {
+            return Ok(());
+        }
+        let requests = self.wire.transcript.events.iter().filter_map(Event::request);
+        let single: BTreeSet<_> = (requests.filter(|request| request.batched.is_empty()))
+            .flat_map(Request::numbered)
+            .filter_map(|(index, entry)| entry.value.map(|_| index))
+            .collect();
+        (single.len()..SAMPLE_WRITES).try_for_each(|_| self.write(1).map(drop))
+    }
+
+    /// Reads at the leader, and again if an election has come in between.
+    fn read(&mut self) -> Result<(), Problem> {
         for _ in 0..3 {
-            let Some((_, leader)) = self.leader else { break };
+            let Some((term, leader)) = self.leader else { break };
+            let request = self.wire.read(leader);
+            match self.wait_for_answer(request)? {
+                Some(Answer::Read(_) | Answer::UNSUPPORTED) => break,
+                _ if self.wait_for_successor(term)? => {}
+                None => break,
+                Some(_) => _ = self.wait(self.timeout, |_| false)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// If a node has campaigned after this term, waits for a later leader. Returns whether there is one.
+    fn wait_for_successor(&mut self, term: i64) -> Result<bool, Problem> {
+        let later = |event: &Event| {
+            event
+                .request()
+                .filter(|request| request.term > term)
+                .map(|request| request.kind)
+        };
+        if self.leader.is_some_and(|(latest, _)| latest > term) {
+            return Ok(true);
+        }
+        let mut events = self.wire.transcript.events.iter();
+        Ok(
+            events.any(|event| event.is_delivered && later(event) == Some(Kind::Vote))
+                && self.wait(self.overdue(), |event| {
+                    later(event).is_some_and(Kind::is_from_leader)
+                })?,
+        )
+    }
+
+    /// Lets the isolated node lag further than any node does by chance, and the leader send to it. So each run shows
+    /// whether the leader sends a commit index beyond its append, which decides whether two exams apply.
+    fn leave_behind(&mut self) -> Result<(), Problem> {
+        self.write(BURST_WRITES)?;
+        self.write(1)?;
+        self.wait(2 * self.heartbeat.unwrap_or_default(), |_| false)
+            .map(drop)
+    }
+
+    /// Writes at the leader. Returns whether the last value was sent to a follower.
+    fn write(&mut self, count: usize) -> Result<bool, Problem> {
+        for _ in 0..3 {
+            let Some((term, leader)) = self.leader else { break };
             let mut request = 0;
             for _ in 0..count {
                 request = self.wire.write(leader, self.next_value);
@@ -374,8 +485,10 @@ impl Listener<'_> {
                 return Ok(true);
             }
             match answer {
-                Some(Answer::UNSUPPORTED) | None => break,
-                // The leader has changed, or it answers before it replicates.
+                Some(Answer::UNSUPPORTED) => break,
+                _ if self.wait_for_successor(term)? => {}
+                None => break,
+                // The leader is not ready, or it answers before it replicates.
                 _ if self.wait(self.timeout + Duration::from_millis(200), has_value)? => return Ok(true),
                 _ => {}
             }
@@ -418,6 +531,7 @@ impl Listener<'_> {
             self.timeout = self.timeout.max(self.wire.now() - started);
             self.wait(self.overdue(), |event| {
                 is(event, |request| request.kind.is_from_leader())
+                    && event.request().is_some_and(|request| request.term > term)
             })?;
         }
         Ok(self.leader.is_some_and(|(new, _)| new > term))

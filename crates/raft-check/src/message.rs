@@ -33,7 +33,7 @@ impl Kind {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Entry {
     pub(crate) term: i64,
-    /// The value that it writes. `None` for a no-op or a read.
+    /// The value that it writes, or the latest of several. `None` for a no-op or a read.
     pub(crate) value: Option<i64>,
 }
 
@@ -45,6 +45,8 @@ pub(crate) struct Request {
     pub(crate) index: i64,
     pub(crate) log_term: i64,
     pub(crate) entries: Vec<Entry>,
+    /// The values of the writes that share their entry with a later write.
+    pub(crate) batched: Vec<i64>,
     pub(crate) commit: Option<i64>,
 }
 
@@ -56,6 +58,7 @@ impl Request {
             index: 0,
             log_term: 0,
             entries: Vec::new(),
+            batched: Vec::new(),
             commit: None,
         }
     }
@@ -79,7 +82,7 @@ impl Request {
     }
 
     pub(crate) fn has_value(&self, value: i64) -> bool {
-        self.entries.iter().any(|entry| entry.value == Some(value))
+        self.entries.iter().any(|entry| entry.value == Some(value)) || self.batched.contains(&value)
     }
 }
 

@@ -20,10 +20,12 @@ struct Probe<'a> {
     log: Vec<Entry>,
     commit: i64,
     samples: Vec<(Sample, Value)>,
+    /// The number of replies that have come in time.
+    answered: usize,
 }
 
 /// Returns `None` if the copy has crashed or flooded us. The exams show which messages make it do that.
-fn none_if_crashed<T>(result: Result<T, Problem>) -> Result<Option<T>, Problem> {
+pub(crate) fn none_if_crashed<T>(result: Result<T, Problem>) -> Result<Option<T>, Problem> {
     match result {
         Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(None),
         other => other.map(Some),
@@ -117,14 +119,33 @@ pub(crate) enum Reaction {
     Unusable,
 }
 
-/// Gives a fresh copy the log and the term of a sample, and sends it the sample's request.
+/// Gives a fresh copy the log and the term of a sample, and sends it the sample's request this many times.
 pub(crate) fn probe_node_copy(
     launch: &dyn Launch,
     spelling: &Spelling,
     nodes: usize,
     sample: &Sample,
+    deliveries: usize,
 ) -> Result<Reaction, Problem> {
-    let mut wire = Wire::new(launch.nodes(), &spelling.reader, nodes);
+    for _ in 0..3 {
+        let mut wire = Wire::new(launch.nodes(), &spelling.reader, nodes);
+        let reaction = ask_copy(&mut wire, spelling, nodes, sample, deliveries)?;
+        // On a busy machine, the copy may campaign before it gets the request.
+        let mut replies = wire.transcript.events.iter().filter_map(Event::reply);
+        if !matches!(reaction, Reaction::Unusable) || replies.all(|reply| reply.term <= Some(sample.term)) {
+            return Ok(reaction);
+        }
+    }
+    Ok(Reaction::Unusable)
+}
+
+fn ask_copy(
+    wire: &mut Wire<'_>,
+    spelling: &Spelling,
+    nodes: usize,
+    sample: &Sample,
+    deliveries: usize,
+) -> Result<Reaction, Problem> {
     let (node, request) = (sample.from, &sample.request);
     let is_new = sample.case == ReplyCase::Accepted
         && !request.entries.is_empty()
@@ -162,7 +183,8 @@ pub(crate) fn probe_node_copy(
     let mut ask = || {
         wire.start(node)?;
         wire.init(&[node], &Value::Null)?;
-        if !log.is_empty() || sample.term > request.term {
+        let needs_setup = !log.is_empty() || sample.term > request.term;
+        for setup in pieces(&setup, spelling).into_iter().filter(|_| needs_setup) {
             let Some(mut written) = spelling
                 .writer
                 .request(&spelling.reader, &setup, (leader, node), 0)
@@ -170,22 +192,32 @@ pub(crate) fn probe_node_copy(
                 return Ok(Reaction::Unusable);
             };
             written.body["msg_id"] = wire.next_id().into();
-            if let Reaction::Unusable =
-                call(&mut wire, spelling, (leader, node), &written.body, (term, true))?
-            {
+            if let Reaction::Unusable = call(wire, spelling, (leader, node), &written.body, (term, true))? {
                 return Ok(Reaction::Unusable);
             }
         }
         let expected = (sample.term, sample.case == ReplyCase::Accepted);
-        call(
-            &mut wire,
-            spelling,
-            (sample.to, node),
-            &sample.request_body,
-            expected,
-        )
+        for _ in 1..deliveries {
+            call(wire, spelling, (sample.to, node), &sample.request_body, expected)?;
+        }
+        call(wire, spelling, (sample.to, node), &sample.request_body, expected)
     };
     Ok(none_if_crashed(ask())?.unwrap_or(Reaction::Unusable))
+}
+
+/// Returns the requests with which a follower gets all entries of an append.
+fn pieces(request: &Request, spelling: &Spelling) -> Vec<Request> {
+    if !spelling.takes_one_entry || request.entries.is_empty() {
+        return vec![request.clone()];
+    }
+    let mut log_term = request.log_term;
+    let piece = |(index, entry): (i64, Entry)| Request {
+        index: index - 1,
+        log_term: std::mem::replace(&mut log_term, entry.term),
+        entries: vec![entry],
+        ..request.clone()
+    };
+    request.numbered().map(piece).collect()
 }
 
 /// Sends a request whose reply must have this term and outcome. It is sent twice, because the first may only raise the term.
@@ -261,8 +293,8 @@ fn reply_to<'a>(wire: &'a mut Wire<'_>, sent: usize, limit: Duration) -> Result<
 
 pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling) -> Result<(), Problem> {
     for node in 0..3 {
-        // A node that starts an election in between gives no clean samples, so it gets another chance.
-        for _ in 0..3 {
+        // A node that starts an election in between or answers late gives no clean samples, so it gets another chance.
+        for is_last_chance in [false, false, true] {
             let mut probe = Probe {
                 wire: Wire::new(launch.nodes(), &spelling.reader, 3),
                 spelling,
@@ -271,6 +303,7 @@ pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling)
                 log: Vec::new(),
                 commit: 0,
                 samples: Vec::new(),
+                answered: 0,
             };
             none_if_crashed(probe.run())?;
             let is_disturbed = (probe.wire.transcript.events.iter())
@@ -280,9 +313,17 @@ pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling)
                         .request()
                         .is_some_and(|request| request.kind == Kind::Vote && request.term > 5)
                 });
+            let was_late = probe
+                .wire
+                .transcript
+                .events
+                .iter()
+                .filter_map(Event::reply)
+                .count()
+                > probe.answered;
             let samples = std::mem::take(&mut probe.samples);
             drop(probe);
-            if !is_disturbed {
+            if !is_disturbed && (!was_late || is_last_chance) {
                 samples
                     .into_iter()
                     .for_each(|(sample, body)| spelling.writer.add_reply(&spelling.reader, &sample, body));
@@ -347,7 +388,11 @@ impl Probe<'_> {
                 commit: Some(if self.log.is_empty() { 0 } else { commit }),
                 ..Request::new(Kind::Append, term)
             };
-            if !request.entries.is_empty() || self.spelling.writer.has_request(Kind::Append, true) {
+            if case == ReplyCase::Accepted && !request.entries.is_empty() {
+                for piece in pieces(&request, self.spelling) {
+                    self.ask(from, piece, case)?;
+                }
+            } else if !request.entries.is_empty() || self.spelling.writer.has_request(Kind::Append, true) {
                 self.ask(from, request, case)?;
             }
         }
@@ -386,6 +431,7 @@ impl Probe<'_> {
             },
         )?;
         if let Some((event, reply)) = answer.and_then(|event| Some((event, event.reply()?))) {
+            self.answered += 1;
             let sample = Sample {
                 from: self.node,
                 to: from,

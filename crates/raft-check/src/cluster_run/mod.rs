@@ -1,5 +1,6 @@
 //! Runs three nodes of the program with delays, loss and partitions, while clients read and write.
 
+mod coverage;
 mod linearizable;
 mod recovery;
 mod restarts;
@@ -8,6 +9,7 @@ mod rules;
 use crate::cluster_run::restarts::Incarnation;
 use crate::cluster_run::rules::Rules;
 use crate::message::{Endpoint, Meaning, WRITE_VALUES};
+use crate::missing;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
@@ -20,6 +22,10 @@ use std::time::Duration;
 
 const NODES: usize = 3;
 const REQUESTS_PER_RUN: u32 = 200;
+/// Without these, a run can still show that elections are broken.
+const NEEDED_TO_PASS: [Ability; 2] = [Ability::Replicates, Ability::Answers];
+/// The limit for the faults that follow the random ones, to bring about what those have missed.
+const AIMED_FAULTS_MAX: usize = 8;
 
 /// The lab's tester takes a snapshot after this many entries.
 const ENTRIES_PER_SNAPSHOT: u32 = 10;
@@ -120,6 +126,7 @@ struct Run<'a> {
     incarnations: [Incarnation; NODES],
     /// The value of the latest write.
     value: i64,
+    next_request: Duration,
 }
 
 pub(crate) fn run(
@@ -163,9 +170,14 @@ fn run_once(
         faults,
         incarnations: Default::default(),
         value: WRITE_VALUES.start + 1_000,
+        next_request: Duration::ZERO,
     };
     let end = run.run().err();
     let events = &run.wire.transcript.events;
+    let flood = match &end {
+        Some(Abort::Problem(Problem::Flood(text))) => Some(sentence(text)),
+        _ => None,
+    };
     let (violation, is_stuck) = match end {
         Some(Abort::Violation(violation)) => (Some(*violation), false),
         Some(Abort::Stuck(stuck)) => linearizable::check(&run.wire.transcript)
@@ -188,14 +200,7 @@ fn run_once(
         Some(Abort::Problem(problem)) => return Err(problem),
     };
     let Some(violation) = violation else {
-        let (verdict, reason) = match run.rules.leader {
-            Some(_) => (Verdict::Passed, ""),
-            None => (
-                Verdict::CannotTell,
-                "No node became the leader. Settle `majority-wins` first.",
-            ),
-        };
-        return Ok((Finding::new(&faults.rule(), verdict, reason), false));
+        return Ok((run.without_violation(flood), false));
     };
     let rule = Rule {
         title: violation.title.to_owned(),
@@ -225,6 +230,23 @@ fn run_once(
 }
 
 impl Run<'_> {
+    fn without_violation(&self, flood: Option<String>) -> Finding {
+        let rule = self.faults.rule();
+        if let Some(finding) = missing::judge(&rule, &NEEDED_TO_PASS, self.spelling) {
+            return finding;
+        }
+        let doubt = match (flood, self.gap()) {
+            // A flood ends the run before its recovery.
+            (Some(flood), gap) if gap.is_some() || self.faults != Faults::Network => flood,
+            _ if self.rules.leader.is_none() => {
+                "No node became the leader. Settle `majority-wins` first.".to_owned()
+            }
+            (_, Some(gap)) => gap.reason().to_owned(),
+            (_, None) => return Finding::new(&rule, Verdict::Passed, ""),
+        };
+        Finding::new(&rule, Verdict::CannotTell, doubt)
+    }
+
     fn run(&mut self) -> Result<(), Abort> {
         for number in self.wire.start_all()? {
             self.route(number);
@@ -233,24 +255,38 @@ impl Run<'_> {
         let timeout = self.spelling.timeout;
         let length = (24 * timeout).clamp(Duration::from_secs(6), Duration::from_secs(30));
         let start = self.wire.now();
-        let (mut next_fault, mut next_request) = (start + 2 * timeout, start);
-        while self.wire.now() < start + length {
-            self.step(next_fault.min(next_request))?;
-            let now = self.wire.now();
-            if now >= next_fault {
-                self.change_fault();
-                self.crash_random_nodes();
-                next_fault = now + timeout * self.random.u32(10..30) / 10;
-            }
-            if now >= next_request {
-                self.request();
-                next_request = now + length / REQUESTS_PER_RUN;
-            }
+        let (end, pause) = (start + length, length / REQUESTS_PER_RUN);
+        self.serve_clients(end.min(start + 2 * timeout), pause)?;
+        while self.wire.now() < end {
+            self.change_fault();
+            self.crash_random_nodes();
+            let next_fault = self.wire.now() + timeout * self.random.u32(10..30) / 10;
+            self.serve_clients(end.min(next_fault), pause)?;
         }
-        if self.faults == Faults::Network || !self.spelling.has(Ability::Answers) {
+        if !NEEDED_TO_PASS.iter().all(|ability| self.spelling.has(*ability)) {
+            return Ok(());
+        }
+        for _ in 0..AIMED_FAULTS_MAX {
+            let Some(gap) = self.gap() else { break };
+            self.close(gap);
+            self.serve_clients(self.wire.now() + length / 6, pause)?;
+        }
+        if self.faults == Faults::Network {
             return Ok(());
         }
         self.recover()
+    }
+
+    /// Runs the cluster, with a client's request after each pause.
+    fn serve_clients(&mut self, until: Duration, pause: Duration) -> Result<(), Abort> {
+        while self.wire.now() < until {
+            if self.wire.now() >= self.next_request {
+                self.request();
+                self.next_request = self.wire.now() + pause;
+            }
+            self.step(until.min(self.next_request))?;
+        }
+        Ok(())
     }
 
     /// Handles at most one message of a node, and delivers those that are due.

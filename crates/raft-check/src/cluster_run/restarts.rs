@@ -13,7 +13,7 @@ pub(super) struct Incarnation {
     /// The event that has asked for its persistent state, until it has answered.
     crash: Option<usize>,
     /// The first event of its present process.
-    first_event: usize,
+    pub(super) first_event: usize,
     /// Until then it is cut off, so that no late reply to the earlier process reaches it.
     cut_off_until: Duration,
 }
@@ -31,13 +31,16 @@ impl Run<'_> {
             _ => Vec::new(),
         };
         for node in nodes {
-            if self.incarnations[node].crash.is_none() {
-                self.incarnations[node].crash = Some(self.wire.control(
-                    node,
-                    json!({ "type": "crash" }),
-                    Meaning::Restart,
-                ));
-            }
+            self.crash(node);
+        }
+    }
+
+    pub(super) fn crash(&mut self, node: usize) {
+        if self.incarnations[node].crash.is_none() {
+            let request = self
+                .wire
+                .control(node, json!({ "type": "crash" }), Meaning::Restart);
+            self.incarnations[node].crash = Some(request);
         }
     }
 

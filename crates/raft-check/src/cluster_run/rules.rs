@@ -90,6 +90,12 @@ impl Rules {
         ) = (None, 0, true);
     }
 
+    /// Returns the first event after this one in which another node has taken the lead.
+    pub(super) fn change_of_leader(&self, after: usize) -> Option<usize> {
+        let mut pairs = self.leaders.values().zip(self.leaders.values().skip(1));
+        pairs.find_map(|((old, _), (new, event))| (old != new && *event > after).then_some(*event))
+    }
+
     /// Returns a node that has not applied this write, although another one has.
     pub(super) fn node_missing_write(&self, value: i64) -> Option<usize> {
         let (index, _) = self

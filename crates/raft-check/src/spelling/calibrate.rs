@@ -78,21 +78,25 @@ fn learn_index_bases(reader: &mut Reader, events: &[Event]) {
 
     let commits = || events.iter().filter_map(|event| event.request()?.commit);
     // Some programs send the number of committed entries, and count indexes from 0.
-    reader.commit.offset = base + i64::from(end.is_some() && commits().max() == end.map(|end| end + 1));
+    let ends_ahead = end.is_some() && commits().max() == end.map(|end| end + 1);
+    reader.commit.offset = base + i64::from(ends_ahead || idles_with_commit_ahead(events));
     reader.commit.empty = commits().min().unwrap_or(base).min(reader.commit.offset);
 
     if let Some(first) = of_kind(Kind::Vote).next() {
         (reader.last.empty, reader.last.offset, reader.last.term) =
             (first.index, first.index, first.log_term);
     }
-    // The longest log in the second election holds all entries that the first leader has sent.
+    // Without an entry of a second leader: the longest log in the second election holds all entries that the first leader has sent.
     let first_term = appends().map(|request| request.term).min();
     let sent = appends()
         .filter(|request| Some(request.term) == first_term)
         .map(Request::end)
         .max();
     let later = of_kind(Kind::Vote).filter(|request| Some(request.log_term) == first_term);
-    if let (Some(sent), Some(last)) = (sent, later.map(|request| request.index).max())
+    let longest = sent.zip(later.map(|request| request.index).max());
+    if let Some((sent, last)) = log_end_of_a_winner(events)
+        .filter(|(end, _)| *end > base)
+        .or(longest)
         && (last - sent).abs() <= 1
         && (last - (sent - base) - reader.last.empty).abs() <= 1
     {
@@ -106,6 +110,40 @@ fn learn_index_bases(reader: &mut Reader, events: &[Event]) {
     if applied.min() == Some(base + 1) {
         reader.applied_offset = base;
     }
+}
+
+/// Returns whether an idle leader's commit index is mostly one beyond the last entry that was sent.
+fn idles_with_commit_ahead(events: &[Event]) -> bool {
+    let (mut end, mut ahead, mut level) = (None, 0, 0);
+    for request in events.iter().filter_map(Event::request) {
+        if !request.entries.is_empty() {
+            end = end.max(Some(request.end()));
+        } else if let Some((commit, end)) = request.commit.zip(end) {
+            ahead += usize::from(commit == end + 1);
+            level += usize::from(commit == end);
+        }
+    }
+    ahead > level
+}
+
+/// Returns the index before the first entry of a leader's own term, and the last index in its vote request. Both name
+/// the same entry, whatever was lost before that election.
+fn log_end_of_a_winner(events: &[Event]) -> Option<(i64, i64)> {
+    let (mut votes, mut ends) = (BTreeMap::new(), BTreeMap::new());
+    for (from, request) in events
+        .iter()
+        .filter_map(|event| Some((event.from, event.request()?)))
+    {
+        if request.kind == Kind::Vote {
+            votes.entry((request.term, from)).or_insert(request.index);
+        } else if let Some((index, _)) = request.numbered().find(|(_, entry)| entry.term == request.term) {
+            let end = ends.entry((request.term, from)).or_insert(index - 1);
+            *end = (index - 1).min(*end);
+        }
+    }
+    ends.iter()
+        .filter_map(|(leader, end)| Some((*end, *votes.get(leader)?)))
+        .max()
 }
 
 /// Returns the field in which the voters of the first two leaders have named them. One leader may fit by chance.

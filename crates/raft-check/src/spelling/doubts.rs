@@ -6,6 +6,7 @@
 use crate::json::{name, number, parts, printable};
 use crate::message::{Kind, Request};
 use crate::spelling::calibrate::term_positions;
+use crate::spelling::commands::writes_in;
 use crate::spelling::entries;
 use crate::spelling::names::{Field, Mapping};
 use crate::spelling::reader::{Pointers, Reader};
@@ -103,7 +104,7 @@ impl Doubts {
                 let mut lists = parts(&seen.body)
                     .into_iter()
                     .filter(|(_, value)| value.is_array());
-                let (pointer, _) = lists.find(|(_, list)| entries::has_write(list))?;
+                let (pointer, _) = lists.find(|(_, list)| !writes_in(list).is_empty())?;
                 Some((seen, pointer))
             });
         if let Some((sample, pointer)) = found.filter(|(seen, pointer)| !seen.pointers.covers(pointer)) {

@@ -1,7 +1,8 @@
 //! Reads and writes the entries of an append: a list of objects, or an object with a list for each of their fields.
 
 use crate::json::{number, parts};
-use crate::message::{Entry, WRITE_VALUES};
+use crate::message::Entry;
+use crate::spelling::commands::writes_in;
 use crate::spelling::names::Field;
 use crate::spelling::reader::Reader;
 use serde_json::{Map, Value};
@@ -71,41 +72,10 @@ pub(super) fn as_object(entry: &Value) -> Value {
     )
 }
 
-/// Returns `None` if the entry has no term.
-pub(super) fn read(entry: &Value, reader: &Reader) -> Option<Entry> {
-    let mut values = BTreeSet::new();
-    collect_values(entry, &mut values);
-    Some(Entry {
-        term: number(entry.pointer(&term_pointer(entry, reader)?)?)?,
-        value: values.pop_first().filter(|_| values.is_empty()),
-    })
-}
-
-pub(super) fn has_write(value: &Value) -> bool {
-    let mut values = BTreeSet::new();
-    collect_values(value, &mut values);
-    !values.is_empty()
-}
-
-/// Looks for the values of clients: as numbers, in strings, and in arrays of bytes.
-fn collect_values(value: &Value, found: &mut BTreeSet<i64>) {
-    let mut collect_from_text = |text: &str| {
-        let numbers = text
-            .split(|character: char| !character.is_ascii_digit())
-            .filter(|digits| digits.len() == 5);
-        found.extend(
-            numbers
-                .filter_map(|digits| digits.parse::<i64>().ok())
-                .filter(|number| WRITE_VALUES.contains(number)),
-        );
-    };
-    match value {
-        Value::String(text) => collect_from_text(text),
-        Value::Array(items) => match serde_json::from_value::<Vec<u8>>(value.clone()) {
-            Ok(bytes) => collect_from_text(&String::from_utf8_lossy(&bytes)),
-            Err(_) => items.iter().for_each(|item| collect_values(item, found)),
-        },
-        Value::Object(members) => members.values().for_each(|member| collect_values(member, found)),
-        _ => found.extend(number(value).filter(|number| WRITE_VALUES.contains(number))),
-    }
+/// Also returns the values of its earlier writes, if it has several. `None` if the entry has no term.
+pub(super) fn read(entry: &Value, reader: &Reader) -> Option<(Entry, BTreeSet<i64>)> {
+    let term = number(entry.pointer(&term_pointer(entry, reader)?)?)?;
+    let mut values = writes_in(entry);
+    let value = values.pop_last();
+    Some((Entry { term, value }, values))
 }

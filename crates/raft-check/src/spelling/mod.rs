@@ -1,6 +1,8 @@
 //! How a program spells the messages of Raft.
 
 mod calibrate;
+mod carried;
+mod commands;
 mod doubts;
 mod entries;
 mod names;
@@ -9,6 +11,7 @@ mod template;
 mod writer;
 
 pub(crate) use calibrate::calibrate;
+pub(crate) use commands::writes_in;
 pub(crate) use doubts::Doubts;
 pub use names::Mapping;
 pub(crate) use reader::{Dialect, Read, Reader};
@@ -98,8 +101,14 @@ pub(crate) struct Spelling {
     pub(crate) doubts: Doubts,
     /// The kinds of request that its followers mostly leave without a reply if they have no entries.
     pub(crate) unanswered: Vec<Kind>,
+    /// Its followers may store only the first entry of an append, so they get one at a time.
+    pub(crate) takes_one_entry: bool,
     /// A sentence about something that it relies on, and that a check does not provide. Any exam may fail for that.
     pub(crate) obstacle: Option<String>,
+    /// Exams that need this may also pass because of the obstacle, so they are not given.
+    pub(crate) obstructed: Option<Ability>,
+    /// Why the calm run has ended early: a crash or a flood.
+    pub(crate) early_end: Option<String>,
     /// A sentence about a node that has stopped answering in the calm run.
     pub(crate) hang: Option<String>,
     /// The run from which all this was learned.

@@ -131,6 +131,8 @@ fn label(body: &Value, parts: &[Part<'_>]) -> String {
     });
     let words = types
         .filter_map(|(_, value)| value.as_str())
+        // These name a client's request that the message carries.
+        .filter(|word| !["read", "write"].contains(word))
         .chain(wrappers.map(|(key, _)| &key[..]));
     words.map(|word| name(&word.replace('/', ""), 1)).collect()
 }
@@ -143,11 +145,18 @@ impl Reader {
         });
         let label_contains = |words: &[&str]| words.iter().any(|word| label.contains(word));
         let has_part = |word: &str| parts.iter().any(|(pointer, _)| name(pointer, 1).contains(word));
+        let is_append = has(Field::Entries) || has(Field::PrevLogIndex);
+        let is_raft = || {
+            has(Field::Term)
+                && (has(Field::PrevLogIndex)
+                    || has(Field::LeaderCommit)
+                    || has(Field::Success)
+                    || label_contains(&["appendentries", "heartbeat", "snap"]))
+        };
         // A client's request that a follower forwards.
-        if parts.iter().any(|(pointer, _)| name(pointer, 1) == "key") {
+        if parts.iter().any(|(pointer, _)| name(pointer, 1) == "key") && !is_raft() {
             return Read::Other;
         }
-        let is_append = has(Field::Entries) || has(Field::PrevLogIndex);
         let ends = ["reply", "res", "resp", "response", "result", "ok", "ack", "error"];
         if has(Field::VoteGranted)
             || has(Field::Success)
@@ -226,7 +235,9 @@ impl Reader {
         let mut request = Request::new(kind, value(&pointers.term)?);
         request.commit = value(&pointers.commit).map(|commit| self.commit.read(commit).max(0));
         for entry in part(&pointers.entries).map(entries::split).unwrap_or_default() {
-            request.entries.push(entries::read(&entry, self)?);
+            let (entry, batched) = entries::read(&entry, self)?;
+            request.entries.push(entry);
+            request.batched.extend(batched);
         }
         if kind == Kind::Append && request.entries.is_empty() && self.empty_is_heartbeat {
             request.kind = Kind::Heartbeat;

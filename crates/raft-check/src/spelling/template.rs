@@ -100,9 +100,29 @@ impl Template {
             fields: Vec::new(),
             unexplained: Vec::new(),
         };
+        // An object that a reply sends back, such as a client's request, may have another shape each time.
+        let is_sent_back = |(pointer, value): &json::Part<'_>| {
+            value.is_object()
+                && samples
+                    .iter()
+                    .all(|(body, facts)| body.pointer(pointer) == facts.request.pointer(pointer))
+        };
+        let mut sent_back = Vec::<String>::new();
+        for (pointer, _) in parts(sample).into_iter().filter(is_sent_back) {
+            if !sent_back.iter().any(|outer| is_within(&pointer, outer)) {
+                template
+                    .fields
+                    .push((pointer.clone(), vec![Source::Echo(pointer.clone())]));
+                sent_back.push(pointer);
+            }
+        }
         let is_known = |pointer: &str| {
             ["/msg_id", "/in_reply_to", "/type"].contains(&pointer)
-                || known.iter().any(|known| is_within(pointer, known))
+                || known
+                    .iter()
+                    .copied()
+                    .chain(&sent_back)
+                    .any(|known| is_within(pointer, known))
         };
         // Go may leave out a field that is 0, so each field is explained from the first sample that has it.
         let mut fields = BTreeMap::new();
@@ -161,6 +181,11 @@ impl Template {
             .filter(is_ambiguous)
             .map(|(pointer, _)| pointer);
         self.unexplained.iter().chain(ambiguous)
+    }
+
+    pub(super) fn has_ambiguous_id(&self) -> bool {
+        let mut less_likely = self.fields.iter().flat_map(|(_, sources)| &sources[1..]);
+        less_likely.any(|source| matches!(source, Source::Sender(_)))
     }
 
     /// Returns whether a field may depend on the sender's log.

@@ -2,6 +2,8 @@
 
 use crate::json::{self, name, number, parts};
 use crate::message::{Endpoint, Entry, Kind, Request, length, prefix, term_at};
+use crate::spelling::carried::CarriedRequest;
+use crate::spelling::commands::writes_in;
 use crate::spelling::entries;
 use crate::spelling::names::{Field, is_negative};
 use crate::spelling::reader::{Dialect, Pointers, Reader};
@@ -95,6 +97,7 @@ struct RequestFormat {
     pointers: Pointers,
     /// Numbers that the receiver only sends back, such as a sequence number.
     counters: Vec<String>,
+    carried: Option<CarriedRequest>,
     count: usize,
 }
 
@@ -145,9 +148,9 @@ fn entry_facts(term: i64, index: i64, writes: i64) -> SenderFacts {
 }
 
 /// Keeps samples from the whole run, because its leaders and terms differ.
-fn downsample<T>(samples: Vec<T>) -> Vec<T> {
+fn downsample<T: Clone>(samples: &[T]) -> Vec<T> {
     let step = samples.len().div_ceil(SAMPLES_MAX).max(1);
-    samples.into_iter().step_by(step).collect()
+    samples.iter().step_by(step).cloned().collect()
 }
 
 impl Writer {
@@ -199,7 +202,7 @@ impl Writer {
             }
         }
         for (key, samples) in requests {
-            let form = RequestFormat::fit(key.0, samples, transcript, reader);
+            let form = RequestFormat::fit(key.0, &samples, transcript, reader);
             writer.requests.extend(form.map(|form| (key, form)));
         }
         writer.learn_entries(log, reader.previous.offset);
@@ -207,14 +210,14 @@ impl Writer {
     }
 
     fn learn_entries(&mut self, log: BTreeMap<i64, (Entry, Value)>, base: i64) {
-        let (mut samples, mut commands) = (Vec::new(), 0);
-        // The read follows the first eight writes, and may or may not have an entry.
-        for (index, (entry, item)) in log
-            .into_iter()
-            .filter(|(_, (entry, _))| entry.value.is_some())
-            .take(8)
-        {
-            commands += 1;
+        let mut samples = Vec::new();
+        let writes = log.into_iter().filter(|(_, (entry, _))| entry.value.is_some());
+        // Messages do not show in which order the writes of one entry are applied.
+        let single = (1..)
+            .zip(writes)
+            .filter(|(_, (_, (_, item)))| writes_in(item).len() == 1);
+        // The read follows the first eight of these, and may or may not have an entry.
+        for (commands, (index, (entry, item))) in single.take(8) {
             samples.push((
                 entries::as_object(&item),
                 entry_facts(entry.term, index + base, commands),
@@ -245,6 +248,13 @@ impl Writer {
 
     pub(crate) fn has_request(&self, kind: Kind, is_empty: bool) -> bool {
         self.requests.contains_key(&(kind, is_empty))
+    }
+
+    /// Returns whether a field of a request may be its sender's id as well as a term or an index.
+    pub(crate) fn has_ambiguous_id(&self) -> bool {
+        self.requests
+            .values()
+            .any(|form| form.template.has_ambiguous_id())
     }
 
     pub(crate) fn names_last_entry(&self) -> bool {
@@ -294,6 +304,9 @@ impl Writer {
         let form = (self.requests.get(&(kind, is_empty))).or_else(|| self.requests.get(&(kind, false)))?;
         let facts = request_facts(request, from, to, reader.dialect);
         let mut body = form.template.fill(&facts);
+        if let Some(carried) = &form.carried {
+            carried.fill_into(&mut body, request);
+        }
         let index_base = reader.index_base(kind);
         let Pointers {
             term,
@@ -464,15 +477,19 @@ fn guesses(template: &Template, facts: &SenderFacts, reader: &Reader) -> Vec<Str
 impl RequestFormat {
     fn fit(
         kind: Kind,
-        samples: Vec<(Value, SenderFacts)>,
+        all: &[(Value, SenderFacts)],
         transcript: &Transcript,
         reader: &Reader,
     ) -> Option<Self> {
-        let (count, mut samples) = (samples.len(), downsample(samples));
+        let mut samples = downsample(all);
         // Go may leave out fields that are 0, so the sample with the most fields comes first.
-        samples.sort_by_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
+        samples.sort_by_cached_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
         let pointers = reader.pointers(&samples.first()?.0, kind);
-        let mut template = Template::fit(&samples, &pointers.all(), reader.previous.offset)?;
+        let bodies: Vec<_> = all.iter().map(|(body, _)| body).collect();
+        let carried = CarriedRequest::find(&bodies, &pointers).filter(|_| kind != Kind::Snapshot);
+        let mut known = pointers.all();
+        known.extend(carried.as_ref().map(|carried| &carried.pointer));
+        let mut template = Template::fit(&samples, &known, reader.previous.offset)?;
         let mut replies = transcript.events.iter().filter_map(|event| {
             let (asked, request) = transcript.asked(event.reply()?)?;
             (request.kind == kind).then(|| (asked.body(), event.body()))
@@ -494,7 +511,8 @@ impl RequestFormat {
             template,
             pointers,
             counters,
-            count,
+            carried,
+            count: all.len(),
         })
     }
 }

@@ -66,14 +66,18 @@ fn entries_as_columns(body: &mut Value, is_outgoing: bool) -> bool {
     true
 }
 
+/// Leaves out the table, which takes as long as all other exams.
 fn assert_understood(translator: Translator) {
+    let exams = raft_check::exams();
+    let names = exams.iter().map(|rule| rule.name.as_str());
+    let names: Vec<_> = names.filter(|name| !name.starts_with("on-")).collect();
     assert_passed(
         &report(
             &Core {
                 translator,
                 ..Core::default()
             },
-            &[],
+            &names,
         ),
         55,
     );
@@ -174,9 +178,9 @@ fn half_written_raft_passes_what_it_has_and_gets_no_alarm() {
         (|body, _| body["type"] == "request_vote", 2),
         (
             |body, _| body["type"].as_str().unwrap().starts_with("request_vote"),
-            5,
+            6,
         ),
-        (|body, _| body["type"] != "append_entries", 23),
+        (|body, _| body["type"] != "append_entries", 27),
     ];
     for (translator, passed) in stages {
         let report = report(
@@ -205,4 +209,60 @@ fn half_written_raft_passes_what_it_has_and_gets_no_alarm() {
                 .all(|exam| exam.rule.topic == Topic::Elections || exam.verdict != Verdict::Passed)
         );
     }
+}
+
+fn verdict(translator: Translator, exam: &str) -> Verdict {
+    let report = report(
+        &Core {
+            translator,
+            ..Core::default()
+        },
+        &[exam],
+    );
+    println!("{}", failures(&report).join("\n"));
+    report.exams[0].verdict
+}
+
+#[test]
+fn cluster_run_does_not_pass_without_entries() {
+    assert_eq!(
+        verdict(|body, _| body["type"] != "append_entries", "cluster-run"),
+        Verdict::NotWrittenYet
+    );
+}
+
+#[test]
+fn cluster_run_does_not_pass_if_the_leader_never_changes() {
+    let first_election_only: Translator =
+        |body, _| body["type"] != "request_vote" || body["last_log_index"] == 0;
+    assert_eq!(verdict(first_election_only, "cluster-run"), Verdict::CannotTell);
+    assert_eq!(verdict(first_election_only, "send-snapshot"), Verdict::CannotTell);
+}
+
+#[test]
+fn snapshot_that_is_not_understood_is_not_called_missing() {
+    let translator: Translator = |body, is_outgoing| {
+        body["type"] != "install_snapshot" || rename(body, is_outgoing, &[("term", "epoch")])
+    };
+    assert_eq!(verdict(translator, "send-snapshot"), Verdict::CannotTell);
+}
+
+#[test]
+fn digits_in_a_uuid_are_no_write() {
+    let with_uuid: Translator = |body, is_outgoing| {
+        for entry in body
+            .get_mut("entries")
+            .and_then(Value::as_array_mut)
+            .into_iter()
+            .flatten()
+        {
+            let entry = entry.as_object_mut().unwrap();
+            entry.remove("uuid");
+            entry.extend(
+                is_outgoing.then(|| ("uuid".to_owned(), json!("a71234bc-1f2e-4d3c-9b4a-5e6f7a8b9c0d"))),
+            );
+        }
+        true
+    };
+    assert_eq!(verdict(with_uuid, "majority-commits"), Verdict::Passed);
 }

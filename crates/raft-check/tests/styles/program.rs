@@ -12,6 +12,8 @@ use std::time::Duration;
 
 /// The time that it takes to pass on one line.
 const LATENCY: Duration = Duration::from_micros(200);
+/// How long a write waits for others that can share its entry.
+const BATCH_TIME: Duration = Duration::from_millis(5);
 
 pub(crate) struct Program {
     pub(crate) style: Style,
@@ -55,6 +57,9 @@ impl Processes<'_> {
         let node = self.nodes.get_mut(&number).ok_or("no init yet")?;
         node.raft.now = self.now;
         node.handle(message)?;
+        if node.raft.has_crashed {
+            return Err("index out of range");
+        }
         self.flush(number);
         Ok(())
     }
@@ -94,13 +99,13 @@ impl Nodes for Processes<'_> {
                 self.now += LATENCY;
                 return Ok(Some(output));
             }
-            let first = self.nodes.iter_mut().min_by_key(|(_, node)| node.raft.deadline());
-            let Some((&number, node)) = first.filter(|(_, node)| node.raft.deadline() < until) else {
+            let first = self.nodes.iter_mut().min_by_key(|(_, node)| node.deadline());
+            let Some((&number, node)) = first.filter(|(_, node)| node.deadline() < until) else {
                 break;
             };
-            self.now = self.now.max(node.raft.deadline());
+            self.now = self.now.max(node.deadline());
             node.raft.now = self.now;
-            node.raft.tick();
+            node.tick();
             self.flush(number);
         }
         self.now = self.now.max(until);
@@ -118,6 +123,17 @@ struct Node {
     raft: Raft,
     spelling: Spelling,
     output: Vec<Value>,
+    /// The writes for the next entry, and when that is due.
+    batch: Option<(Duration, Vec<Value>)>,
+}
+
+/// The Raft stores a batch as one write with a list of values.
+fn latest(value: &Value) -> Value {
+    value
+        .as_array()
+        .and_then(|values| values.last())
+        .unwrap_or(value)
+        .clone()
 }
 
 impl Node {
@@ -135,7 +151,38 @@ impl Node {
             raft: Raft::new(style, (me, node_ids.len()), disk, now, seed),
             spelling: Spelling { style, node_ids },
             output: Vec::new(),
+            batch: None,
         })
+    }
+
+    fn deadline(&self) -> Duration {
+        let batch = self.batch.as_ref().map_or(Duration::MAX, |(due, _)| *due);
+        batch.min(self.raft.deadline())
+    }
+
+    fn tick(&mut self) {
+        if let Some((_, writes)) = self.batch.take_if(|(due, _)| *due <= self.raft.now) {
+            let mut batch = json!({ "body": writes[0]["body"], "clients": writes });
+            batch["body"]["value"] = writes
+                .iter()
+                .map(|write| write["body"]["value"].clone())
+                .collect();
+            if !self.raft.submit(&batch) {
+                self.answer(&batch, json!({ "type": "error", "code": 11 }));
+            }
+        }
+        self.raft.tick();
+    }
+
+    /// Answers a client, or all clients of a batch.
+    fn answer(&mut self, request: &Value, mut body: Value) {
+        if let Some(value) = body.get_mut("value") {
+            *value = latest(value);
+        }
+        match request["clients"].as_array() {
+            Some(clients) => clients.iter().for_each(|client| self.reply(client, body.clone())),
+            None => self.reply(request, body),
+        }
     }
 
     fn handle(&mut self, message: &Value) -> Result<(), &'static str> {
@@ -153,6 +200,11 @@ impl Node {
             "take_snapshot" => {
                 self.raft.take_snapshot();
                 json!({ "type": "take_snapshot_ok" })
+            }
+            "write" if style.batches_writes => {
+                let (_, writes) = self.batch.get_or_insert((self.raft.now + BATCH_TIME, Vec::new()));
+                writes.push(message.clone());
+                return Ok(());
             }
             "read" | "write" if self.raft.submit(message) => return Ok(()),
             "read" | "write" => {
@@ -206,13 +258,13 @@ impl Node {
                     }
                     self.send(&self.spelling.node_ids[to].clone(), &body);
                 }
-                Effect::Answer { client, body } => self.reply(&client, body),
+                Effect::Answer { client, body } => self.answer(&client, body),
                 _ if self.spelling.style.lacks_applied => {}
                 Effect::Applied(entry) => {
                     let index = self.spelling.index(entry.index);
                     self.send(
                         "c0",
-                        &json!({ "type": "applied", "index": index, "value": entry.value }),
+                        &json!({ "type": "applied", "index": index, "value": latest(&entry.value) }),
                     );
                 }
                 Effect::Restored(index) => {

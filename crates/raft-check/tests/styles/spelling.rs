@@ -1,7 +1,8 @@
 //! Translates messages to and from the JSON of a style.
 
 use crate::message::Message;
-use crate::style::{Entries, Hint, Names, NodeIdFormat, Outcome, Style};
+use crate::style::{Commands, Entries, Hint, Names, NodeIdFormat, Outcome, Style};
+use base64ct::{Base64, Encoding};
 use serde_json::{Map, Value, json};
 
 /// Each type and field: in full, abbreviated, and as Kleppmann has it.
@@ -51,6 +52,10 @@ fn is_zero(value: &Value) -> bool {
     *value == 0 || *value == false || value.is_null() || value.as_array().is_some_and(Vec::is_empty)
 }
 
+fn scramble(bytes: &[u8]) -> Vec<u8> {
+    bytes.iter().map(|byte| !byte).collect()
+}
+
 impl Spelling {
     /// Returns an index as the program counts.
     pub(crate) fn index(&self, index: i64) -> i64 {
@@ -65,6 +70,12 @@ impl Spelling {
             if let Some(value) = value.filter(|value| !(self.style.omits_zeros && is_zero(value))) {
                 fields.insert(self.name(field), value);
             }
+        }
+        if let Message::AppendEntries(append) = message
+            && let Some(entry) = append.entries.last().filter(|_| self.style.carries_request)
+        {
+            let request = json!({ "type": entry.op, "key": entry.key, "value": entry.value });
+            fields.insert(self.name("request"), request);
         }
         let mut body = if self.style.wraps_fields {
             json!({ WRAPPER_KEY: fields })
@@ -97,6 +108,13 @@ impl Spelling {
             };
             plain[field] = value.into();
         }
+        if self.style.carries_request
+            && let Some(entry) = plain["entries"].as_array().and_then(|entries| entries.last())
+            && self.style.batch_max == Some(1)
+            && fields[self.name("request")]["value"] != entry["value"]
+        {
+            return None;
+        }
         serde_json::from_value(plain).ok()
     }
 
@@ -113,6 +131,9 @@ impl Spelling {
     fn name(&self, plain: &str) -> String {
         if let Some((_, odd)) = self.style.unknown_field_name.filter(|(field, _)| *field == plain) {
             return odd.to_owned();
+        }
+        if self.style.has_odd_sender_field && ["candidate_id", "leader_id"].contains(&plain) {
+            return "origin".to_owned();
         }
         let is_enum = self.style.outcome == Outcome::Enum && ["vote_granted", "success"].contains(&plain);
         let plain = if is_enum { "status" } else { plain };
@@ -156,8 +177,12 @@ impl Spelling {
             },
             ("data", _) if !self.style.data_as_object => value.to_string().into(),
             // Go writes a nil slice as null.
-            (_, Value::Array(entries)) if entries.is_empty() && self.style.names == Names::Go => Value::Null,
-            (_, Value::Array(entries)) => entries.iter().map(|entry| self.write_entry(entry)).collect(),
+            ("entries", Value::Array(entries)) if entries.is_empty() && self.style.names == Names::Go => {
+                Value::Null
+            }
+            ("entries", Value::Array(entries)) => {
+                entries.iter().map(|entry| self.write_entry(entry)).collect()
+            }
             _ if is_index(field) => self.index(value.as_i64().unwrap()).into(),
             _ => value.clone(),
         }
@@ -183,6 +208,7 @@ impl Spelling {
     fn write_entry(&self, plain: &Value) -> Value {
         let part = |field: &str| self.write_field(field, &plain[field]);
         let command = json!({ "op": plain["op"], "key": plain["key"], "value": plain["value"] });
+        let command = self.write_command(command);
         let mut object = json!({ self.name("term"): plain["term"], self.name("command"): command });
         match self.style.entries {
             Entries::List(fields) => return fields.iter().map(|field| part(field)).collect(),
@@ -192,11 +218,39 @@ impl Spelling {
         object
     }
 
+    fn write_command(&self, command: Value) -> Value {
+        let bytes = || command.to_string().into_bytes();
+        match self.style.commands {
+            Commands::Object => command,
+            Commands::Base64 => Base64::encode_string(&bytes()).into(),
+            Commands::Hex => bytes()
+                .iter()
+                .map(|byte| format!("{byte:02x}"))
+                .collect::<String>()
+                .into(),
+            Commands::Scrambled => Base64::encode_string(&scramble(&bytes())).into(),
+        }
+    }
+
+    fn read_command(&self, command: &Value) -> Option<Map<String, Value>> {
+        let text = command.as_str().unwrap_or_default();
+        let bytes = match self.style.commands {
+            Commands::Object => return command.as_object().cloned(),
+            Commands::Base64 => Base64::decode_vec(text).ok()?,
+            Commands::Hex => (0..text.len())
+                .step_by(2)
+                .map(|at| u8::from_str_radix(&text[at..at + 2], 16).ok())
+                .collect::<Option<_>>()?,
+            Commands::Scrambled => scramble(&Base64::decode_vec(text).ok()?),
+        };
+        serde_json::from_slice(&bytes).ok()
+    }
+
     fn read_entry(&self, entry: &Value, index: i64) -> Option<Value> {
         let mut plain = if let Entries::List(fields) = self.style.entries {
             fields.iter().copied().zip(entry.as_array()?.clone()).collect()
         } else {
-            let mut command = entry[self.name("command")].as_object()?.clone();
+            let mut command = self.read_command(&entry[self.name("command")])?;
             command.insert("term".to_owned(), entry[self.name("term")].clone());
             Value::from(command)
         };

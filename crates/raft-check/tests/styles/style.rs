@@ -40,6 +40,17 @@ pub(crate) enum Entries {
     List(&'static [&'static str]),
 }
 
+/// How an entry that is an object holds its command.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Commands {
+    #[default]
+    Object,
+    Base64,
+    Hex,
+    /// The checker cannot read it, so no seed draws it.
+    Scrambled,
+}
+
 /// What a refused append says about where to retry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Hint {
@@ -92,6 +103,13 @@ pub(crate) struct Style {
     pub(crate) ids: NodeIdFormat,
     pub(crate) outcome: Outcome,
     pub(crate) entries: Entries,
+    pub(crate) commands: Commands,
+    /// Writes that arrive together share an entry.
+    pub(crate) batches_writes: bool,
+    /// An append also has the client's request for its last entry.
+    pub(crate) carries_request: bool,
+    /// The field with the sender's id has a name that does not say so.
+    pub(crate) has_odd_sender_field: bool,
     /// A snapshot's data is sent as an object, not encoded in a string.
     pub(crate) data_as_object: bool,
     pub(crate) omits_in_reply_to: bool,
@@ -116,6 +134,17 @@ pub(crate) struct Style {
     pub(crate) timers_ms: Option<(u64, u64)>,
     pub(crate) forwards: bool,
     pub(crate) after_restart: AfterRestart,
+    pub(crate) campaigns_at_start: bool,
+    /// A follower stores only the first entry of an append.
+    pub(crate) stores_one_entry: bool,
+    /// A follower deletes a conflict and refuses. It accepts the next attempt.
+    pub(crate) cuts_then_refuses: bool,
+    /// A success has -1 in a hint that nobody reads.
+    pub(crate) marks_unused_hint: bool,
+    /// It does not answer a vote request that it refuses.
+    pub(crate) refuses_votes_silently: bool,
+    /// While it has a live leader, it ignores candidates (§6).
+    pub(crate) is_loyal: bool,
 
     /// The number in the first node's name, if the program relies on it.
     pub(crate) first_node: Option<usize>,
@@ -222,6 +251,19 @@ impl Style {
             lacks_snapshots: one_in(rng, 3),
             lacks_applied: one_in(rng, 3),
             data_as_object: one_in(rng, 2),
+            commands: pick(
+                rng,
+                &[(7, Commands::Object), (2, Commands::Base64), (1, Commands::Hex)],
+            ),
+            batches_writes: one_in(rng, 6),
+            carries_request: one_in(rng, 6),
+            has_odd_sender_field: one_in(rng, 5),
+            campaigns_at_start: one_in(rng, 6),
+            stores_one_entry: one_in(rng, 8),
+            cuts_then_refuses: one_in(rng, 6),
+            marks_unused_hint: one_in(rng, 2),
+            refuses_votes_silently: one_in(rng, 10),
+            is_loyal: one_in(rng, 8),
             ..Self::default()
         };
         style.resolve_conflicts()
@@ -239,6 +281,9 @@ impl Style {
         self.omits_in_reply_to &= self.heartbeat_reply != HeartbeatReply::AlwaysFalse;
         // Without the request, only the reply can say what it confirms.
         self.match_index |= self.omits_in_reply_to;
+        if self.stores_one_entry && !self.match_index {
+            self.batch_max = Some(1);
+        }
         let can_make_progress = match self.append_inside_snapshot {
             AppendInsideSnapshot::Trim => true,
             AppendInsideSnapshot::Refuse => matches!(self.hint, Hint::Conflict | Hint::AfterCommit),
@@ -260,10 +305,22 @@ impl Style {
             // A no-op makes the leader's log newer than that of any candidate of its term.
             Bug::WinningClearsVote => self.no_op = false,
             Bug::RefusedVoteResetsTimer => self.pre_vote = false,
-            Bug::VoteNotPersisted | Bug::LogNotPersisted | Bug::HeartbeatTermNotPersisted => {
+            Bug::VoteNotPersisted
+            | Bug::LogNotPersisted
+            | Bug::HeartbeatTermNotPersisted
+            | Bug::DiscardsStateOnLoading => {
                 self.lacks_restarts = false;
             }
-            Bug::DropsAppendAcrossSnapshot | Bug::MisplacesAppendFromStart => self.lacks_snapshots = false,
+            Bug::DropsAppendAcrossSnapshot | Bug::MisplacesAppendFromStart => {
+                (self.lacks_snapshots, self.stores_one_entry) = (false, false)
+            }
+            Bug::SnapshotBringsNoTerm | Bug::HintSearchEntersSnapshot => self.lacks_snapshots = false,
+            Bug::LeaderSearchEntersSnapshot => {
+                (self.lacks_snapshots, self.hint, self.cuts_then_refuses) = (false, Hint::Conflict, false)
+            }
+            Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
+            Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,
+            Bug::FollowerTakesNoTermFromAppends => self.campaigns_at_start = true,
             Bug::RestoresOldSnapshot => (self.lacks_snapshots, self.lacks_applied) = (false, false),
             Bug::PersistsEmptySnapshot | Bug::InstalledSnapshotNotPersisted => {
                 (self.lacks_snapshots, self.lacks_restarts) = (false, false);
