@@ -23,6 +23,8 @@ const FLOOD_MESSAGES_PER_SECOND: usize = 1_000;
 const SAMPLE_WRITES: usize = 8;
 /// The number of writes that are sent at once.
 const BURST_WRITES: usize = 6;
+/// Messages that follow each other within this time belong to the same round.
+const ROUND_TIME: Duration = Duration::from_millis(4);
 const LEADERS: usize = 2;
 /// With more leaders than nodes, their ids cannot rise in step with their terms.
 const LEADERS_FOR_IDS: usize = NODES + 1;
@@ -258,15 +260,26 @@ fn applies_batches_by_command(transcript: &Transcript) -> bool {
         .any(|event| matches!(&event.meaning, Meaning::Applied(_, Some(value)) if batched.contains(value)))
 }
 
+/// Goes by the requests that repeat the one before, if there are any: the number of others depends on timing.
 fn is_unanswered(transcript: &Transcript, kind: Kind) -> bool {
-    let (events, counts) = (
-        || transcript.events.iter(),
-        |request: &Request| request.kind == kind && request.is_idle(),
-    );
-    let sent = events().filter(|event| event.is_delivered && event.request().is_some_and(counts));
-    let answered = (events().filter_map(|event| transcript.asked(event.reply()?)))
-        .filter(|(_, request)| counts(request));
-    2 * answered.count() < sent.count()
+    let replies = transcript.events.iter().filter_map(Event::reply);
+    let answered: BTreeSet<_> = replies.map(|reply| reply.request).collect();
+    let (mut previous, mut all, mut repeated) = (BTreeMap::new(), Vec::new(), Vec::new());
+    for (number, event) in transcript.events.iter().enumerate() {
+        if let Some(request) = event.request()
+            && event.is_delivered
+            && request.kind == kind
+            && request.is_idle()
+        {
+            all.push(number);
+            let is_repeated = previous
+                .insert(event.to, (request, event.at))
+                .is_some_and(|(before, at)| before == request && event.at - at > ROUND_TIME);
+            repeated.extend(is_repeated.then_some(number));
+        }
+    }
+    let sent = if repeated.is_empty() { all } else { repeated };
+    2 * sent.iter().filter(|number| answered.contains(number)).count() < sent.len()
 }
 
 impl Listener<'_> {
@@ -501,10 +514,7 @@ impl Listener<'_> {
         self.wait(self.overdue() + Duration::from_secs(2), |event| {
             let is_idle = |request: &Request| request.kind.is_from_leader() && request.entries.is_empty();
             let times = times.entry(event.to).or_default();
-            // Messages that follow each other at once belong to the same round.
-            let is_new = times
-                .last()
-                .is_none_or(|last| event.at - *last > Duration::from_millis(4));
+            let is_new = times.last().is_none_or(|last| event.at - *last > ROUND_TIME);
             times.extend((event.request().is_some_and(is_idle) && is_new).then_some(event.at));
             times.len() >= 4 || (times.len() == 3 && event.at - times[0] > Duration::from_secs(1))
         })?;

@@ -112,6 +112,8 @@ enum Fault {
     /// Messages are delayed, reordered and lost.
     BadNetwork,
     Isolated(usize),
+    /// All messages wait until this time, so that two nodes campaign in one term.
+    Stalled(Duration),
 }
 
 struct Run<'a> {
@@ -340,10 +342,11 @@ impl Run<'_> {
 
     fn change_fault(&mut self) {
         let random_node = self.random.usize(..NODES);
-        self.fault = match self.random.u32(..6) {
+        self.fault = match self.random.u32(..7) {
             0 => Fault::None,
             1 | 2 => Fault::BadNetwork,
             3 => Fault::Isolated(random_node),
+            4 => Fault::Stalled(self.wire.now() + 3 * self.spelling.timeout / 2),
             _ => Fault::Isolated(self.rules.leader.unwrap_or(random_node)),
         };
     }
@@ -356,6 +359,10 @@ impl Run<'_> {
         let max_delay = match (self.fault, self.random.u32(..10)) {
             (Fault::Isolated(node), _) if node == from || node == to => {
                 return self.wire.drop_message(number);
+            }
+            (Fault::Stalled(until), _) if self.wire.now() < until => {
+                self.delayed.insert((until, number));
+                return;
             }
             (Fault::BadNetwork, 0) => return self.wire.drop_message(number),
             (Fault::BadNetwork, 1) => 2 * self.spelling.timeout,
