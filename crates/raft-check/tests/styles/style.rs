@@ -312,11 +312,11 @@ impl Style {
                 self.lacks_restarts = false;
             }
             Bug::DropsAppendAcrossSnapshot | Bug::MisplacesAppendFromStart => {
-                (self.lacks_snapshots, self.stores_one_entry) = (false, false)
+                (self.lacks_snapshots, self.stores_one_entry) = (false, false);
             }
             Bug::SnapshotBringsNoTerm | Bug::HintSearchEntersSnapshot => self.lacks_snapshots = false,
             Bug::LeaderSearchEntersSnapshot => {
-                (self.lacks_snapshots, self.hint, self.cuts_then_refuses) = (false, Hint::Conflict, false)
+                (self.lacks_snapshots, self.hint, self.cuts_then_refuses) = (false, Hint::Conflict, false);
             }
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,
