@@ -193,7 +193,7 @@ impl FaultFreeRun {
             heartbeat: None,
             next_value: WRITE_VALUES.start,
         };
-        listener.wire.client = 0;
+        (listener.wire.client, listener.wire.is_first_contact) = (0, true);
         if reader.dialect == Dialect::Maelstrom {
             // This is the second run, so the program is compiled.
             listener.wire.init_timeout = 2 * SLOW_INIT_THRESHOLD;

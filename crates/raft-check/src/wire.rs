@@ -217,6 +217,8 @@ pub(crate) struct Wire<'a> {
     /// The number of the last client. Each request has its own, so that none looks like a retry.
     pub(crate) client: u64,
     pub(crate) init_timeout: Duration,
+    /// No copy of the program is known to answer `init` yet.
+    pub(crate) is_first_contact: bool,
     last_id: u64,
     lines_sent: u64,
 }
@@ -234,6 +236,7 @@ impl<'a> Wire<'a> {
             // Entries in exams come from the first clients.
             client: 100,
             init_timeout: INIT_TIMEOUT,
+            is_first_contact: false,
             last_id: 0,
             lines_sent: 0,
         }
@@ -274,7 +277,11 @@ impl<'a> Wire<'a> {
         let (sent, mut others) = (self.now(), Vec::new());
         while let Some(&node) = waiting.keys().next() {
             let next = match self.next(sent + self.init_timeout) {
-                Err(Problem::TimeLimit) if self.now() > sent + SLOW_INIT_THRESHOLD => None,
+                Err(Problem::TimeLimit)
+                    if self.is_first_contact && self.now() > sent + SLOW_INIT_THRESHOLD =>
+                {
+                    None
+                }
                 next => next?,
             };
             let Some(number) = next else {

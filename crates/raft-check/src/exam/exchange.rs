@@ -5,7 +5,7 @@ use crate::exam::experiments::{Differences, differences};
 use crate::exam::script::{ExpectedReply, Send};
 use crate::exam::steps::{StepResult, name, wrong};
 use crate::json::{self, parts};
-use crate::message::{Kind, Reply, Request, length, prefix, term_at};
+use crate::message::{Entry, Kind, Reply, Request, length, prefix, term_at};
 use crate::spelling::{Ability, ReplyCase, Sample, Spelling};
 use crate::wire::Event;
 use std::time::Duration;
@@ -92,13 +92,24 @@ impl Attempt<'_> {
         self.spelling.may_skip_reply(&self.request(peer, send))
     }
 
-    /// Silence is no refusal if the node is just as silent when it accepts.
-    pub(super) fn require_refusal(&self, peer: usize, send: Send) -> StepResult {
-        if self.last_reply.is_none() && self.may_skip(peer, send) {
+    /// Silence is no refusal if the node is just as silent when it accepts a heartbeat. An entry gets an answer.
+    pub(super) fn require_refusal(&mut self, peer: usize, send: Send) -> StepResult {
+        if self.last_reply.is_some() || !self.may_skip(peer, send) {
+            return Ok(());
+        }
+        if !self.spelling.has(Ability::Replicates) {
             let text = "Your followers answer no heartbeat, so a refusal does not show. Let them answer, as Figure 2 says.";
             return Err(StopReason::Unclear(text.to_owned()));
         }
-        Ok(())
+        let (term, value) = (self.peers[peer].term, self.spelling.writer.values().pop());
+        self.peers[peer].log.push(Entry { term, value });
+        self.exchange(
+            peer,
+            Send {
+                kind: Kind::Append,
+                ..send
+            },
+        )
     }
 
     /// Returns whether the script means a peer to be in an old term.
@@ -120,7 +131,7 @@ impl Attempt<'_> {
             _ if can_pass_silently && self.is_patient => [OPTIONAL_ANSWER_TIMEOUT, ANSWER_TIMEOUT],
             // The exam must go on before the node's timer fires.
             _ if is_optional => [self.spelling.timeout / 8; 2],
-            ExpectedReply::No | ExpectedReply::Any if send.kind == Kind::Vote && !self.is_patient => {
+            expected if expected != ExpectedReply::Yes && send.kind == Kind::Vote && !self.is_patient => {
                 [self.spelling.timeout / 6; 2]
             }
             // A node that has a leader may ignore a vote request.

@@ -197,7 +197,7 @@ impl Message {
         match (role, term) {
             (Role::Follower, _) => lines.push("you are still in term 6".to_owned()),
             (Role::Candidate, Term::Higher) => {
-                lines.extend(voters.split(' ').map(|voter| format!("{voter} releases")))
+                lines.extend(voters.split(' ').map(|voter| format!("{voter} releases")));
             }
             _ => {}
         }
@@ -214,7 +214,7 @@ impl Message {
         match (self, role, term) {
             (_, Role::Leader, Term::Lower) => {}
             (Self::Append | Self::NewSnapshot, _, Term::Lower) => {
-                lines.push(format!("! your log ends at 2{WRONG_LOG}"))
+                lines.push(format!("! your log ends at 2{WRONG_LOG}"));
             }
             (Self::Append, ..) => lines.push(format!("! your log ends at 3{WRONG_LOG}")),
             _ => {}

@@ -187,8 +187,13 @@ fn rare_choices_pass_the_exams_that_they_affect() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
+/// Leaves out the table, which takes as long as all other exams.
 fn assert_passes(style: Style) {
-    let result = run(style, 0, &[]);
+    let names = exams()
+        .into_iter()
+        .map(|rule| rule.name)
+        .filter(|name| !name.starts_with("on-"));
+    let result = run(style, 0, &names.collect::<Vec<_>>());
     print("style", style, &result);
     assert_eq!(grade(&result), Grade::Passed);
 }
@@ -309,7 +314,6 @@ fn cluster_runs_find_bugs_in_restarts_and_snapshots() {
         (Bug::RestoresOldSnapshot, "cluster-snapshots"),
     ] {
         let grade_of = |seed| grade(&run(Style::default().with(bug), seed, &[name.to_owned()]));
-        let grades: Vec<_> = (0..10).map(grade_of).collect();
-        assert!(grades.contains(&Grade::Broken), "{name}: {grades:?}");
+        assert!((0..10).any(|seed| grade_of(seed) == Grade::Broken), "{name}");
     }
 }

@@ -167,11 +167,11 @@ impl Raft {
                 let mut reply = self.append(append);
                 match self.style.bug {
                     Some(Bug::RefusingLeaderStays) if role == Role::Leader && !reply.success => {
-                        self.role = role
+                        self.role = role;
                     }
                     Some(Bug::ConflictResetsNoTimer) if reply.conflict_term > 0 => self.timer = timer,
                     Some(Bug::OldLeaderEndsCandidacy) if role == Role::Candidate => {
-                        self.role = Role::Follower
+                        self.role = Role::Follower;
                     }
                     Some(Bug::FollowerTakesNoTermFromAppends) => reply.term = term.max(theirs),
                     _ => {}

@@ -71,9 +71,10 @@ fn silence_is_a_refusal_only_if_accepting_sounds_different() {
     assert_eq!(verdicts(votes, "one-vote old-candidate"), [Passed; 2]);
     let heartbeats = Style {
         heartbeat_reply: HeartbeatReply::None,
-        ..Style::default().with(Bug::AcceptsOldLeader)
+        bug: Some(Bug::FollowerTakesNoTermFromAppends),
+        ..Style::default()
     };
-    assert_eq!(verdicts(heartbeats, "old-leader"), [CannotTell]);
+    assert_eq!(verdicts(heartbeats, "old-leader"), [Broken]);
 }
 
 #[test]
