@@ -24,7 +24,7 @@ test("figure 7 is typed in on a first visit, answered and proved", async ({ lab,
   await expect(lab.nodes()).toHaveCount(2);
   await page.keyboard.type(FIGURE_7.slice(35));
   await expect(field(lab)).toHaveValue(FIGURE_7);
-  await expect(status(lab)).toHaveText("This table breaks no rule of logs.");
+  await expect(status(lab)).toHaveText("No rule of logs is broken. Whether elections could have led here is not checked.");
   await lab.expectPaused();
   expect(await page.evaluate(() => history.length)).toBe(entries);
   await expect(page.locator("[data-can-win], [data-safe]")).toHaveCount(0);
@@ -32,7 +32,7 @@ test("figure 7 is typed in on a first visit, answered and proved", async ({ lab,
   await lab.command("who-can-win").click();
   await expect(caption(lab)).toHaveText("B, D or E can win.");
   await expect(page.locator(".logs-votes button").first()).toHaveText(
-    "B can win. Votes: B, C, F and G. Refused by E: later last term. Refused by D: same last term, longer log.",
+    "B can win the next election. Votes: B, C, F and G. Refused by E: later last term. Refused by D: same last term, longer log.",
   );
   await lab.command("which-are-safe").click();
   await lab.faster(4);
@@ -86,5 +86,42 @@ test("on a phone the editor leaves the board in sight, and makes way for a proof
   await page.locator('[data-election="B"]').click();
   await expect(field(lab)).toHaveCount(0);
   await lab.command("back-to-table").click();
+  await expect(field(lab)).toHaveValue(FIGURE_7);
+});
+
+test("a click on a node changes the table, and an answer outlasts a reload but not a bad text", async ({ lab, page }) => {
+  await page.goto("./#logs/1,1/1/1");
+  await lab.node("A").click();
+  await expect(field(lab)).toHaveValue("A: 1 1 stopped\nB: 1\nC: 1");
+  await lab.command("who-can-win").click();
+  await expect(caption(lab)).toHaveText("B or C can win.");
+  await page.reload();
+  await expect(page.locator('[data-can-win="BC"]')).toBeVisible();
+  await field(lab).fill("A: 1 x");
+  await expect(page.locator("[data-can-win]")).toHaveCount(0);
+  await expect(caption(lab)).not.toContainText("can win");
+});
+
+test("undo brings back the table that an example has replaced", async ({ lab, page }) => {
+  await page.goto("./#logs/1");
+  await field(lab).fill("1 2\n1");
+  await page.getByRole("button", { name: "Figure 7" }).click();
+  for (const [key, text, nodes] of [["z", "1 2\n1", 2], ["Shift+z", FIGURE_7, 7], ["z", "1 2\n1", 2]] as const) {
+    await field(lab).press(`ControlOrMeta+${key}`);
+    await expect(field(lab)).toHaveValue(text);
+    await expect(lab.nodes()).toHaveCount(nodes);
+  }
+  for (const key of ["ArrowLeft", "ArrowLeft", "x", "ControlOrMeta+z", "3"]) await page.keyboard.press(key);
+  await expect(field(lab)).toHaveValue("1 23\n1");
+});
+
+test("Why? pauses a proof, and its answer closes to the table", async ({ lab, page }) => {
+  await page.goto("./#logs");
+  await lab.command("who-can-win").click();
+  await page.locator('[data-election="B"]').click();
+  await page.locator('[data-command="why-caption"]').click();
+  await lab.expectPaused();
+  await expect(caption(lab)).not.toContainText("every running node has its log");
+  await page.keyboard.press("Escape");
   await expect(field(lab)).toHaveValue(FIGURE_7);
 });

@@ -190,6 +190,9 @@ impl Component for App {
             live: Live::new(start.live, link.callback(Msg::Live)),
             listeners: listen(ctx),
         };
+        if app.embed.is_none() {
+            crate::lab::given::allow_edits(&mut app.lab);
+        }
         app.start_at_address();
         app.refresh();
         app

@@ -77,6 +77,17 @@ pub fn names_logs(fragment: &str) -> bool {
     fragment == "logs" || fragment.starts_with("logs/")
 }
 
+/// Returns the text that is kept with this entry of the browser's history. It survives a reload, and is in no link.
+pub fn state() -> Option<String> {
+    window().history().ok()?.state().ok()?.as_string()
+}
+
+pub fn set_state(text: &str) {
+    if let Ok(history) = window().history() {
+        let _ = history.replace_state_with_url(&text.into(), "", None);
+    }
+}
+
 /// Removes query and fragment from the address.
 pub fn clear() {
     let path = window().location().pathname().unwrap_or_default();

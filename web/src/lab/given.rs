@@ -36,6 +36,7 @@ pub enum Proof {
 pub(super) struct Given {
     asked: Option<Asked>,
     proof: Option<ProofBranch>,
+    is_editable: bool,
 }
 
 #[derive(Debug)]
@@ -82,7 +83,35 @@ pub fn answers(lab: &Lab) -> Option<&Answers> {
 /// Returns the elections of the table once they are asked for, also while one of them plays.
 pub fn candidates(lab: &Lab) -> &[Candidate] {
     let candidates = asked(lab).and_then(|asked| asked.answers.candidates.as_deref());
-    candidates.unwrap_or_default()
+    let is_election = untouched_proof(lab).is_some_and(|shown| matches!(shown.proof, Proof::Election(_)));
+    candidates
+        .filter(|_| is_election || is_at_table(lab))
+        .unwrap_or_default()
+}
+
+/// Returns a letter for each question that was asked, with the latest at the end.
+pub fn questions(lab: &Lab) -> &'static str {
+    asked(lab).map_or("", |asked| match asked.latest {
+        Question::Winners if asked.answers.safe.is_some() => "sw",
+        Question::Winners => "w",
+        Question::Safe if asked.answers.candidates.is_some() => "ws",
+        Question::Safe => "s",
+    })
+}
+
+/// Replaces the answers with those to these [`questions`]. The run stays where it is.
+pub fn set_questions(lab: &mut Lab, letters: &str) {
+    lab.given.asked = None;
+    for letter in letters.bytes() {
+        answer(
+            lab,
+            if letter == b'w' {
+                Question::Winners
+            } else {
+                Question::Safe
+            },
+        );
+    }
 }
 
 fn untouched_proof(lab: &Lab) -> Option<ProofBranch> {
@@ -120,12 +149,40 @@ pub fn open(lab: &mut Lab, table: &Table) {
     if untouched_proof(lab).is_some() {
         back_to_table(lab);
     }
-    lab.given = Given::default();
+    (lab.given.asked, lab.given.proof) = (None, None);
     if is_draft(lab) {
         lab.history.stop_comparing();
         lab.replace(table.start());
     }
     show_plain_run(lab, table);
+}
+
+/// Lets actions change the table. Without an editor, a reset must lead back to the author's table.
+pub const fn allow_edits(lab: &mut Lab) {
+    lab.given.is_editable = true;
+}
+
+/// Writes the stop or start of a node into the table in sight. Returns `None` if the action is no such edit.
+pub(super) fn edit(lab: &mut Lab, action: &Action) -> Option<()> {
+    let old = origin(lab).filter(|_| lab.given.is_editable && is_at_table(lab))?;
+    let mut address = String::new();
+    for (row, (id, _)) in old.address().split('/').zip(old.nodes()) {
+        address += &match *action {
+            Action::Stop { node } if node == id => format!("{row},stopped"),
+            Action::Restart { node } if node == id => row.replace(",stopped", ""),
+            _ => row.to_owned(),
+        };
+        address.push('/');
+    }
+    let table = Table::from_address(&address).ok().filter(|table| table != old)?;
+    let mut run = Run::new(lab.cluster().settings().clone(), lab.cluster().seed()).ok()?;
+    run.act(table.action()).ok()?;
+    open(lab, &table);
+    // The user's settings and seed stay.
+    if (lab.cluster().settings(), lab.cluster().seed()) != (run.cluster().settings(), run.cluster().seed()) {
+        lab.replace(run);
+    }
+    Some(())
 }
 
 /// Returns to the table of this run. An untouched proof is dropped, because a click plays it again.
@@ -179,10 +236,14 @@ pub fn leave(lab: &mut Lab) {
 /// Returns to the table, and answers a question about it.
 pub fn ask(lab: &mut Lab, question: Question) {
     back_to_table(lab);
+    answer(lab, question);
+}
+
+fn answer(lab: &mut Lab, question: Question) {
     let Some(table) = origin(lab).cloned() else {
         return;
     };
-    let mut answers = answers(lab).cloned().unwrap_or_default();
+    let mut answers = asked(lab).map(|asked| asked.answers.clone()).unwrap_or_default();
     match question {
         Question::Winners => answers.candidates = Some(given::candidates(&table)),
         Question::Safe => answers.safe = Some(safe_terms(&table)),

@@ -290,8 +290,8 @@ impl Lab {
     /// Explains why something happened, and highlights its causes. If the journal does not contain the event,
     /// because it is in the future or too far back, jumps to the event first.
     pub fn ask(&mut self, question: why::Question) {
-        // The explanation is about the current moment, so pause if the page follows a running cluster.
-        self.playback.playing &= !self.follows_present();
+        // The explanation is about the current moment, so pause if the page follows a running cluster or a proof.
+        self.playback.playing &= !self.follows_present() && given::proof_end(self).is_none();
         if let why::Question::Event(event) = question
             && self.viewed().journal().get(event).is_none()
         {

@@ -192,8 +192,8 @@ pub fn other_term(leaders: u64, followers: u64) -> String {
 
 pub fn newer(newer: u64, older: u64) -> String {
     say!(
-        "term {newer} is newer than term {older}",
-        "Term {newer} ist neuer als Term {older}"
+        "last term {newer} is newer than {older}",
+        "letzter Term {newer} neuer als {older}"
     )
 }
 

@@ -2,4 +2,5 @@
 
 pub mod state;
 pub mod texts;
+mod undo;
 mod view;

@@ -2,6 +2,7 @@
 
 use crate::browser::{address, saved_runs, window};
 use crate::features::given::texts;
+use crate::features::given::undo::Undo;
 use crate::features::layout::{Layout, Panel};
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
@@ -11,10 +12,14 @@ use crate::lab::given::{self, Proof, Question};
 use crate::ui::format::decoded;
 use crate::ui::widgets::focus;
 use raft_sim::given::{FIGURE_7, Table, TableError};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlTextAreaElement;
 
 #[derive(Clone, Debug)]
 pub enum Msg {
     Text(String),
+    /// Undo with -1, redo with 1.
+    Step(isize),
     Ask(Question),
     Prove(Proof),
     Run,
@@ -35,6 +40,8 @@ pub struct Editor {
     /// The lab's table when the editor last looked. Another one replaces the text.
     known: Option<Table>,
     was_at_table: bool,
+    undo: Undo,
+    saved_questions: &'static str,
     /// `true` if a key has pressed an answer on the board, which vanishes with the focus.
     pub wants_focus: bool,
 }
@@ -46,6 +53,13 @@ impl Editor {
                 self.show(Table::parse(&text).map_err(Problem::Text), lab, runs);
                 self.text = text;
                 return Reply::RENDER;
+            }
+            Msg::Step(by) => {
+                let Some((text, caret)) = self.undo.step(by) else {
+                    return Reply::RENDER;
+                };
+                write_field(&text, caret);
+                return self.update(Msg::Text(text), lab, runs);
             }
             Msg::Ask(question) => given::ask(lab, question),
             Msg::Prove(proof) => given::prove(lab, proof),
@@ -76,6 +90,7 @@ impl Editor {
     /// Opens `logs` or `logs/TABLE`.
     pub fn open_address(&mut self, fragment: &str, lab: &mut Lab, runs: &mut Runs) -> Reply {
         let is_reload = runs.starting && saved_runs::is_reload();
+        let questions = address::state().filter(|_| is_reload).unwrap_or_default();
         let rows = decoded(fragment.strip_prefix("logs/").unwrap_or_default());
         if runs.starting || !rows.is_empty() {
             runs.settle(lab);
@@ -86,12 +101,16 @@ impl Editor {
         let table = Table::from_address(&rows);
         match &table {
             // The restored run began with this table, and may have gone on.
-            Ok(table) if is_reload && given::origin(lab) == Some(table) => return Reply::RENDER,
+            Ok(table) if is_reload && given::origin(lab) == Some(table) => {
+                given::set_questions(lab, &questions);
+                return Reply::RENDER;
+            }
             // An embedded page has no editor.
             Err(error) if runs.autoplay.is_some() => lab.show_error(texts::bad_text(error)),
             _ => self.text = rows.replace('/', "\n"),
         }
         self.show(table.map_err(Problem::Text), lab, runs);
+        given::set_questions(lab, &questions);
         if let Some(autoplay) = runs.autoplay {
             lab.play(autoplay);
         }
@@ -112,6 +131,8 @@ impl Editor {
             runs.unlink(lab);
             runs.autosave.changed(lab);
             self.text = table.to_string();
+        } else {
+            given::set_questions(lab, "");
         }
         self.problem = table.err();
         self.known = given::origin(lab).cloned();
@@ -148,9 +169,25 @@ impl Editor {
                 address::without_history_entry(|| address::set_fragment(table.map(fragment).as_deref()));
             }
         }
+        self.undo.record(&self.text);
+        let questions = given::questions(lab);
+        if std::mem::replace(&mut self.saved_questions, questions) != questions {
+            address::set_state(questions);
+        }
         if closes && layout.shows(Panel::Logs) {
             layout.close_panel();
         }
+    }
+}
+
+/// Rendering the text would move the caret to its end.
+fn write_field(text: &str, caret: u32) {
+    if let Some(document) = window().document()
+        && let Ok(Some(field)) = document.query_selector("textarea[data-logs]")
+    {
+        let field: HtmlTextAreaElement = field.unchecked_into();
+        field.set_value(text);
+        let _ = field.set_selection_range(caret, caret);
     }
 }
 

@@ -6,8 +6,8 @@ use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, TableError};
 
 pub const LOGS: Text = Text::same("Logs");
 pub(super) const FORMAT: Text = Text::new(
-    "A line for each node, a term for each entry. A line may end in “stopped” or “term 5”.",
-    "Eine Zeile je Knoten, ein Term je Eintrag. Am Zeilenende darf „gestoppt“ oder „Term 5“ stehen.",
+    "A line for each node, a term for each entry, “-” for an empty log. A line may end in “stopped” or “term 5”.",
+    "Eine Zeile je Knoten, ein Term je Eintrag, „-“ für ein leeres Log. Am Zeilenende darf „gestoppt“ oder „Term 5“ stehen.",
 );
 pub(super) const EXAMPLES_NAME: Text =
     Text::new("Examples from the Raft paper", "Beispiele aus dem Raft-Paper");
@@ -20,8 +20,8 @@ pub(super) const WHO_CAN_WIN: Text = Text::new("Who can win?", "Wer kann gewinne
 pub(super) const WHICH_ARE_SAFE: Text = Text::new("Which entries are safe?", "Welche Einträge sind sicher?");
 pub(super) const RUN_FROM_HERE: Text = Text::new("Run from here", "Ab hier abspielen");
 pub(super) const BREAKS_NO_RULE: Text = Text::new(
-    "This table breaks no rule of logs.",
-    "Diese Tabelle verletzt keine Regel für Logs.",
+    "No rule of logs is broken. Whether elections could have led here is not checked.",
+    "Keine Log-Regel ist verletzt. Ob Wahlen hierher führen können, wird nicht geprüft.",
 );
 
 pub(super) fn bad_text(error: &TableError) -> String {

@@ -9,6 +9,7 @@ use crate::lab::given::texts::{verdict, votes};
 use crate::lab::given::{self, Proof, Question};
 use raft_sim::given::TableError;
 use raft_sim::{NodeId, node_name};
+use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -50,13 +51,18 @@ impl Editor {
                 </button>
             })
         });
-        let oninput = send.reform(|event: InputEvent| {
-            Msg::Text(event.target_unchecked_into::<HtmlTextAreaElement>().value())
+        let oninput = send.reform(|event: InputEvent| text_input(&event));
+        let send = send.clone();
+        let onkeydown = Callback::from(move |event: KeyboardEvent| {
+            if let Some(by) = undo_step(&event) {
+                event.prevent_default();
+                send.emit(Msg::Step(by));
+            }
         });
         let invalid = matches!(self.problem, Some(Problem::Text(_))).then_some("true");
         html! {
             <div class="logs-editor">
-                <textarea class="field" data-field="logs" data-logs="" value={self.text.clone()} {oninput} wrap="off" spellcheck="false"
+                <textarea class="field" data-field="logs" data-logs="" value={self.text.clone()} {oninput} {onkeydown} wrap="off" spellcheck="false"
                           autocapitalize="off" autocorrect="off" aria-label={texts::LOGS} aria-invalid={invalid} aria-describedby="logs-status logs-format" />
                 <div class="logs-buttons">
                     <div role="group" aria-label={texts::EXAMPLES_NAME}>{ for examples }</div>
@@ -73,6 +79,26 @@ impl Editor {
                 <p id="logs-format" class="quiet">{ texts::FORMAT }</p>
             </div>
         }
+    }
+}
+
+fn text_input(event: &InputEvent) -> Msg {
+    // An event that a script has sent may have no input type.
+    match event.dyn_ref().map(InputEvent::input_type).as_deref() {
+        Some("historyUndo") => Msg::Step(-1),
+        Some("historyRedo") => Msg::Step(1),
+        _ => Msg::Text(event.target_unchecked_into::<HtmlTextAreaElement>().value()),
+    }
+}
+
+fn undo_step(event: &KeyboardEvent) -> Option<isize> {
+    if event.alt_key() || !(event.ctrl_key() || event.meta_key()) {
+        return None;
+    }
+    match &*event.key() {
+        "z" | "Z" if !event.shift_key() => Some(-1),
+        "z" | "Z" | "y" => Some(1),
+        _ => None,
     }
 }
 

@@ -21,6 +21,9 @@ impl Lab {
         if self.director.controls_real_cluster() {
             return self.act_on_real_nodes(&action);
         }
+        if given::edit(self, &action).is_some() {
+            return true;
+        }
         let at = self.history.run.position();
         let before = self.history.before_acting();
         let place = self.history.run.place();

@@ -163,3 +163,48 @@ fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
         assert!(lab.cluster().leader().is_some(), "{millis} ms");
     }
 }
+
+#[test]
+fn stop_and_start_change_an_editable_table_and_keep_the_settings() {
+    let node = NodeId(1);
+    for text in ["1 1\n1\n1", "S1: - term 3\nS2: 1\nS3: 1"] {
+        let mut lab = lab_with(text);
+        let table = Table::parse(text).unwrap();
+        lab.act(Action::Stop { node });
+        assert_eq!(origin(&lab), Some(&table));
+        back_to_table(&mut lab);
+        allow_edits(&mut lab);
+        lab.what_if(Rule::PreVote);
+        let branches = lab.branches().all().len();
+        assert!(lab.act(Action::Stop { node }));
+        ask(&mut lab, Question::Winners);
+        assert_eq!(candidates(&lab)[0].node, NodeId(2));
+        assert!(lab.act(Action::Restart { node }));
+        assert!(is_at_table(&lab) && lab.cluster().settings().pre_vote);
+        assert_eq!(
+            (origin(&lab), lab.branches().all().len()),
+            (Some(&table), branches)
+        );
+    }
+}
+
+#[test]
+fn elections_of_the_table_are_not_listed_beside_later_ones() {
+    let mut lab = lab_with(TWO_ROUNDS);
+    ask(&mut lab, Question::Winners);
+    prove(&mut lab, Proof::Loss(NodeId(2), Index(1)));
+    watch(&mut lab);
+    assert!(candidates(&lab).is_empty());
+    back_to_table(&mut lab);
+    assert_eq!(candidates(&lab).len(), 3);
+}
+
+#[test]
+fn questions_are_restored_without_leaving_the_run() {
+    let mut lab = lab_with(FIGURE_7);
+    lab.advance_to(Instant(1_000));
+    for letters in ["w", "s", "ws", "sw", ""] {
+        set_questions(&mut lab, letters);
+        assert_eq!((questions(&lab), lab.now()), (letters, Instant(1_000)));
+    }
+}

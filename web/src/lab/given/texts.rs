@@ -89,9 +89,15 @@ pub fn votes(candidate: &Candidate) -> String {
 pub fn verdict(table: &Table, candidate: &Candidate) -> String {
     let node = name(table, candidate.node);
     if candidate.can_win {
-        say!("{node} can win.", "{node} kann gewinnen.")
+        say!(
+            "{node} can win the next election.",
+            "{node} kann die nächste Wahl gewinnen."
+        )
     } else {
-        say!("{node} cannot win.", "{node} kann nicht gewinnen.")
+        say!(
+            "{node} cannot win the next election.",
+            "{node} kann die nächste Wahl nicht gewinnen."
+        )
     }
 }
 

@@ -18,12 +18,12 @@ pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason) -> String {
     let [one, more] = match why {
         RoleReason::Asked => [
             Text::new(
-                "An action made its election timer run out",
-                "Eine Aktion ließ seinen Wahl-Timer ablaufen",
+                "It was told not to wait for its election timer",
+                "Er wurde angewiesen, seinen Wahl-Timer nicht abzuwarten",
             ),
             Text::new(
-                "An action made their election timers run out",
-                "Eine Aktion ließ ihre Wahl-Timer ablaufen",
+                "They were told not to wait for their election timers",
+                "Sie wurden angewiesen, ihre Wahl-Timer nicht abzuwarten",
             ),
         ],
         RoleReason::HandedOver { leader } => {
