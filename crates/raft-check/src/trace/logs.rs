@@ -257,7 +257,7 @@ impl Run<'_> {
         let log = &mut self.logs[node];
         match &event.meaning {
             Meaning::Restart => {
-                (log.term, log.leads, log.led_term, log.commit, log.applied) = (0, false, 0, 0, 0)
+                (log.term, log.leads, log.led_term, log.commit, log.applied) = (0, false, 0, 0, 0);
             }
             Meaning::TakeSnapshot => log.note_snapshot(log.applied),
             Meaning::State(term, entries) => {
