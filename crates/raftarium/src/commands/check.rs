@@ -73,7 +73,7 @@ pub(crate) struct Args {
     /// Time after which the remaining exams are given up.
     #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = humantime::parse_duration)]
     time_limit: Duration,
-    /// Number of exams at the same time [default: three per CPU, at most 12].
+    /// Number of exams at the same time [default: four per CPU, at most 16].
     #[arg(short, long, value_name = "N", value_parser = number(1..=64_usize))]
     jobs: Option<usize>,
 }
