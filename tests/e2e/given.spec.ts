@@ -115,13 +115,15 @@ test("undo brings back the table that an example has replaced", async ({ lab, pa
   await expect(field(lab)).toHaveValue("1 23\n1");
 });
 
-test("Why? pauses a proof, and its answer closes to the table", async ({ lab, page }) => {
+test("Why? pauses a proof, and leaves the logs in sight in a low window", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("./#logs");
   await lab.command("who-can-win").click();
   await page.locator('[data-election="B"]').click();
   await page.locator('[data-command="why-caption"]').click();
   await lab.expectPaused();
   await expect(caption(lab)).not.toContainText("every running node has its log");
+  await lab.entry("G", 1).click({ trial: true });
   await page.keyboard.press("Escape");
   await expect(field(lab)).toHaveValue(FIGURE_7);
 });
