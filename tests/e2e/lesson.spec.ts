@@ -27,7 +27,7 @@ test("the lesson from the documentation opens from a file and is shared by its a
 
 test("a teacher's own challenge keeps its address when its hint is shown", async ({ lab, page }) => {
   await lab.open({ speed: "1/50" });
-  await drop(lab, [{ name: "mine.txt", content: (await documented())[1]! }]);
+  await drop(lab, [{ name: "mine.txt", content: (await documented()).find((text) => text.includes("challenge: my-challenge"))! }]);
   await expect(page.locator("[data-challenge='my-challenge']")).toBeVisible();
   await lab.command("course-hint").click();
   await expect(lab.command("course-show")).toBeVisible();
