@@ -34,8 +34,8 @@ impl Default for Settings {
             // Exams mostly wait.
             jobs: std::thread::available_parallelism()
                 .map_or(2, usize::from)
-                .saturating_mul(3)
-                .min(12),
+                .saturating_mul(4)
+                .min(16),
             seed: 0,
             hints: true,
             has_adapter: false,

@@ -59,6 +59,9 @@ pub(crate) struct Exam {
     /// A wrong timer passes now and then, so one attempt is not enough.
     #[serde(default)]
     twice: bool,
+    /// A node that misreads a message may do the right thing by accident, so no guess is harmless.
+    #[serde(default)]
+    no_guesses: bool,
     /// Instead of a script, it has the cells of this message.
     table: Option<table::Message>,
     /// For a cell, a sentence that names it.
@@ -297,10 +300,11 @@ impl Exam {
     /// A node that cannot read a message refuses it, and commits nothing.
     fn doubt_about_pass(&self, attempt: &Attempt<'_>) -> Option<String> {
         let last = self.script.iter().rfind(|line| line.is_judged)?;
-        let doubt = describe_guesses(attempt.guessed.difference(&attempt.harmless))?;
-        last.step
-            .is_negative()
-            .then(|| format!("You did nothing wrong. {doubt}"))
+        let may_help = |guess: &&String| {
+            self.no_guesses || last.step.is_negative() && !attempt.harmless.contains(*guess)
+        };
+        let doubt = describe_guesses(attempt.guessed.iter().filter(may_help))?;
+        Some(format!("You did nothing wrong. {doubt}"))
     }
 
     /// Returns whether the node has restarted right before a line.

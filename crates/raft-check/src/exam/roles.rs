@@ -1,7 +1,7 @@
 //! Reads a node's role, term and election timer from the requests that it sends.
 
 use crate::exam::attempt::{Attempt, StopReason};
-use crate::exam::script::{ExpectedReply, Send};
+use crate::exam::script::{Behaviour, ExpectedReply, Send};
 use crate::exam::steps::{GRACE_PERIOD, StepResult, name, overdue, wrong};
 use crate::message::{Kind, Request};
 use crate::wire::Event;
@@ -187,6 +187,8 @@ impl Attempt<'_> {
         let is_late =
             asked.is_some_and(|(number, _)| self.wire.now() > self.wire.event(number).at + GRACE_PERIOD / 2);
         for peer in 1..self.peers.len() {
+            // The candidate may ask again.
+            self.peers[peer].votes = self.peers[peer].votes.and(Some(Behaviour::Votes));
             for (number, sample) in std::mem::take(&mut self.peers[peer].held) {
                 self.answer(number, &sample, false)?;
             }
