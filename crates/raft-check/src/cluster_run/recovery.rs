@@ -3,7 +3,7 @@
 //! A correct leader may repair a log by one entry for each heartbeat, so the limit is on the time without progress.
 
 use crate::cluster_run::{Abort, Fault, NODES, Run, Violation};
-use crate::message::{Answer, Endpoint, Kind, Meaning};
+use crate::message::{Answer, Endpoint, Kind, Meaning, Request};
 use crate::trace::node_letter;
 use crate::wire::Event;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,8 @@ impl Run<'_> {
             .iter()
             .filter_map(|event| Some(event.request()?.end()));
         // The writes from now on make no progress by themselves.
-        let last_index = ends.max().unwrap_or(0);
+        let mut last_index = ends.max().unwrap_or(0);
+        let (last_value, mut earlier_writes) = (self.value, BTreeSet::new());
         let (mut seen, mut checked, mut confirmed) = (BTreeSet::new(), first, None);
         let (mut progress, mut next_write) = (self.wire.now(), self.wire.now());
         let mut writes = BTreeMap::new();
@@ -34,6 +35,15 @@ impl Run<'_> {
             }
             self.step(next_write)?;
             for event in &self.wire.transcript.events[checked..] {
+                // A slow leader may have a backlog of earlier writes that it has not sent yet.
+                for (index, entry) in event.request().into_iter().flat_map(Request::numbered) {
+                    if entry
+                        .value
+                        .is_some_and(|value| value <= last_value && earlier_writes.insert(value))
+                    {
+                        last_index = last_index.max(index);
+                    }
+                }
                 let progress_key = match &event.meaning {
                     Meaning::Answer(asked, Answer::Written) => {
                         confirmed = confirmed.or(writes.get(asked).copied());

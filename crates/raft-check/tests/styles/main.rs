@@ -317,3 +317,14 @@ fn cluster_runs_find_bugs_in_restarts_and_snapshots() {
         assert!((0..10).any(|seed| grade_of(seed) == Grade::Broken), "{name}");
     }
 }
+
+#[test]
+fn leader_that_works_off_a_backlog_is_not_stuck() {
+    // It sends one entry with each heartbeat, which is fewer than its clients write.
+    let result = run(
+        Style::draw(7_142),
+        7_142,
+        &["cluster".to_owned(), "cluster-snapshots".to_owned()],
+    );
+    assert_eq!(grade(&result), Grade::Passed);
+}
