@@ -24,7 +24,10 @@ async function seen(page: Page, selector: string): Promise<Seen[]> {
       range.selectNodeContents(one);
       // Buttons count with their whole touch area, except `.lanes-more`, which is transparent around its text.
       const whole = (one.closest("button, .notice") && !one.matches(".lanes-more")) || one instanceof SVGElement;
-      const { left, top, right, bottom } = (whole ? one : range).getBoundingClientRect();
+      const box = (whole ? one : range).getBoundingClientRect();
+      // A challenge's task scrolls inside its panel.
+      const panel = one.closest(".scroll:has(.task)")?.getBoundingClientRect() ?? box;
+      const [left, right, top, bottom] = [box.left, box.right, Math.max(box.top, panel.top), Math.min(box.bottom, panel.bottom)];
       if (right - left < 1 || bottom - top < 1) continue;
       found.push({ name: `${one.getAttribute("class")} “${(one.textContent ?? "").trim().slice(0, 24)}”`, left, top, right, bottom });
     }
