@@ -232,7 +232,10 @@ mod tests {
         let mut blocks = include_str!("../../../docs/lessons.md")
             .split("```text\n")
             .skip(1);
-        [(); 2].map(|()| blocks.next().unwrap().split_once("```").unwrap().0)
+        ["chapter: ", "challenge: "].map(|key| {
+            let mut texts = blocks.by_ref().map(|block| block.split_once("```").unwrap().0);
+            texts.find(|text| text.contains(key)).unwrap()
+        })
     }
 
     fn lab() -> Lab {
