@@ -91,7 +91,7 @@ fn going_back_from_a_new_start_restores_the_run_with_the_readers_actions() {
     let rest = "try: Elect.\nuntil: all agree\nshow: time out A\nstop: two\nsay: Two.\n\
                 stop: three\nsay: Three.\nprepare: start over";
     let ways_back: [fn(&mut Guide, &mut Run); 2] = [Guide::previous, |guide, run| {
-        assert!(guide.back(run, Micros::ZERO))
+        assert!(guide.back(run, Micros::ZERO));
     }];
     for head in [LOGS, "nodes: 3"] {
         let (mut guide, mut run) = begin(&chapter(head, rest));

@@ -23,7 +23,7 @@ pub fn drawing(picture: Option<&Picture>) -> Html {
     let view_box = format!("0 0 {width} {height}");
     let (kind, drawn) = match picture {
         None => ("none", html! {}),
-        Some(Picture::Logs(logs)) => ("logs", html! { <Logs logs={logs.clone()} /> }),
+        Some(Picture::Logs(logs)) => ("logs", html! { <Logs logs={Thumbnail::clone(logs)} /> }),
         Some(Picture::Ring { nodes, links }) => ("ring", ring(nodes, links)),
     };
     html! { <svg class="sketch" viewBox={view_box} aria-hidden="true" focusable="false" data-picture={kind}>{ drawn }</svg> }

@@ -8,7 +8,7 @@ use raft_sim::{Cluster, Invariant, NodeId, NodeView, Observed, Role, Running, le
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Picture {
-    Logs(Thumbnail),
+    Logs(Box<Thumbnail>),
     /// Nodes and the links that are not cut.
     Ring {
         nodes: Vec<Disc>,
@@ -37,7 +37,7 @@ impl Picture {
         }
         let cluster = run.cluster();
         if card.breaks != Some(Invariant::ElectionSafety) && card.off != DisabledRule::PreVote {
-            return Some(Self::Logs(Thumbnail::of(cluster)));
+            return Some(Self::Logs(Box::new(Thumbnail::of(cluster))));
         }
         let views = cluster.node_ids().filter_map(|node| cluster.node(node));
         Some(Self::Ring {

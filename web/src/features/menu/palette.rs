@@ -50,7 +50,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
     {
         let topics = topics.clone();
         use_effect_with((), move |()| {
-            yew::platform::spawn_local(async move { topics.set(fetch_topics().await) })
+            yew::platform::spawn_local(async move { topics.set(fetch_topics().await) });
         });
     }
     let hits = search(&words, &props.facts, &topics);

@@ -335,7 +335,7 @@ fn mistake_in_a_card_is_reported_with_its_line_in_the_file() {
         ),
         (
             "breaks: log-matching",
-            "breaks: log-maching",
+            "breaks: log-matchinq",
             "Did you mean `log-matching`?",
         ),
         (
@@ -343,8 +343,8 @@ fn mistake_in_a_card_is_reported_with_its_line_in_the_file() {
             "loss: lost | 2 | E",
             "there is no node E",
         ),
-        ("do: stop B", "do: stpo B", "Did you mean `stop B`?"),
-        ("draw: sessions", "darw: sessions", "Did you mean `draw`?"),
+        ("do: stop B", "do: stoq B", "Did you mean `stop B`?"),
+        ("draw: sessions", "draq: sessions", "Did you mean `draw`?"),
         ("from: count", "from: rule-on", "must name an earlier stop"),
         ("wait: C votes", "wait: C halts", "does not happen"),
     ] {

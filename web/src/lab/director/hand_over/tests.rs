@@ -28,7 +28,7 @@ fn for_each_place(mut visit: impl FnMut(&str, Lab)) {
         let chapter = OpenLesson::chapter(number).unwrap();
         for (index, stop) in chapter.stops.iter().enumerate() {
             step(format!("{}/{}", chapter.name, stop.name), &|lab| {
-                lab.begin_chapter(chapter.clone(), Some(number), index)
+                lab.begin_chapter(chapter.clone(), Some(number), index);
             });
         }
     }
@@ -37,14 +37,14 @@ fn for_each_place(mut visit: impl FnMut(&str, Lab)) {
         first.begin_card(card.clone(), 0);
         for index in 0..first.director.built_in_guide().unwrap().chapter().stops.len() {
             step(format!("card {}/{index}", card.name), &|lab| {
-                lab.begin_card(card.clone(), index)
+                lab.begin_card(card.clone(), index);
             });
         }
     }
     for number in 0..CHALLENGES.len() {
         let challenge = OpenLesson::challenge(number).unwrap();
         step(challenge.name.clone(), &|lab| {
-            lab.begin_challenge(challenge.clone(), Some(number))
+            lab.begin_challenge(challenge.clone(), Some(number));
         });
     }
 }
