@@ -8,6 +8,9 @@ use crate::trace::node_letter;
 use crate::wire::Event;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Later leaders get no write of their own, so that endless elections do not count as progress.
+const LEADERS_MAX: usize = 6;
+
 impl Run<'_> {
     pub(super) fn recover(&mut self) -> Result<(), Abort> {
         self.fault = Fault::None;
@@ -23,10 +26,12 @@ impl Run<'_> {
         let (last_value, mut earlier_writes) = (self.value, BTreeSet::new());
         let (mut seen, mut checked, mut confirmed) = (BTreeSet::new(), first, None);
         let (mut progress, mut next_write) = (self.wire.now(), self.wire.now());
-        let mut writes = BTreeMap::new();
+        let (mut writes, mut led_terms, mut served_terms) = (BTreeMap::new(), BTreeSet::new(), 0);
         while self.wire.now() < progress + limit {
             if self.wire.now() >= next_write {
-                if confirmed.is_none() {
+                // Without a no-op, a new leader commits old entries only with a new one (§5.4.2).
+                if confirmed.is_none() || served_terms < led_terms.len().min(LEADERS_MAX) {
+                    served_terms = if confirmed.is_some() { led_terms.len() } else { 1 };
                     self.value += 1;
                     let node = self.rules.leader.unwrap_or(self.random.usize(..NODES));
                     writes.insert(self.wire.write(node, self.value), self.value);
@@ -35,6 +40,8 @@ impl Run<'_> {
             }
             self.step(next_write)?;
             for event in &self.wire.transcript.events[checked..] {
+                let led = event.request().filter(|request| request.kind.is_from_leader());
+                led_terms.extend(led.map(|request| request.term));
                 // A slow leader may have a backlog of earlier writes that it has not sent yet.
                 for (index, entry) in event.request().into_iter().flat_map(Request::numbered) {
                     if entry

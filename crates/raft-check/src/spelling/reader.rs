@@ -149,6 +149,7 @@ impl Reader {
         let is_raft = || {
             has(Field::Term)
                 && (has(Field::PrevLogIndex)
+                    || has(Field::PrevLogTerm)
                     || has(Field::LeaderCommit)
                     || has(Field::Success)
                     || label_contains(&["appendentries", "heartbeat", "snap"]))

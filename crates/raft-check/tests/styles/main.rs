@@ -319,12 +319,17 @@ fn cluster_runs_find_bugs_in_restarts_and_snapshots() {
 }
 
 #[test]
-fn leader_that_works_off_a_backlog_is_not_stuck() {
-    // It sends one entry with each heartbeat, which is fewer than its clients write.
-    let result = run(
-        Style::draw(7_142),
-        7_142,
-        &["cluster".to_owned(), "cluster-snapshots".to_owned()],
-    );
-    assert_eq!(grade(&result), Grade::Passed);
+fn cluster_runs_accuse_no_rare_style() {
+    for (seed, peculiarity) in [
+        (7_142, "a backlog of writes"),
+        (9_066, "an append with a client's request, and without its zeros"),
+        (9_070, "a new leader without a no-op, after the last write"),
+    ] {
+        let only = ["cluster-restarts", "cluster-snapshots"].map(str::to_owned);
+        assert_eq!(
+            grade(&run(Style::draw(seed), seed, &only)),
+            Grade::Passed,
+            "{peculiarity}"
+        );
+    }
 }
