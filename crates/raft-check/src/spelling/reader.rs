@@ -148,8 +148,7 @@ impl Reader {
         let is_append = has(Field::Entries) || has(Field::PrevLogIndex);
         let is_raft = || {
             has(Field::Term)
-                && (has(Field::PrevLogIndex)
-                    || has(Field::PrevLogTerm)
+                && (is_append
                     || has(Field::LeaderCommit)
                     || has(Field::Success)
                     || label_contains(&["appendentries", "heartbeat", "snap"]))

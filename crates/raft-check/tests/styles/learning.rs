@@ -1,7 +1,7 @@
 //! Tests that what the checker learns from a calm run is true, whichever way that run goes.
 
 use crate::bug::Bug;
-use crate::style::{Commands, NodeIdFormat, Style};
+use crate::style::{Commands, Names, NodeIdFormat, Style};
 use crate::{print, run};
 use raft_check::Verdict;
 
@@ -72,4 +72,18 @@ fn exam_on_short_appends_applies_whenever_the_leader_limits_them() {
         ..Style::default()
     };
     (0..3).for_each(|seed| assert_verdicts(style, seed, &["short-append"], Verdict::Passed));
+}
+
+#[test]
+fn append_with_a_request_and_without_its_zeros_is_no_forwarded_request() {
+    for names in [Names::Short, Names::Kleppmann] {
+        let style = Style {
+            names,
+            carries_request: true,
+            omits_zeros: true,
+            match_index: true,
+            ..Style::default()
+        };
+        assert_verdicts(style, 0, &["append", "majority-commits"], Verdict::Passed);
+    }
 }
