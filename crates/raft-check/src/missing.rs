@@ -184,8 +184,16 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
         spelling.has(Ability::Adapter) && (spelling.has(Ability::Persists) || !hang.is_empty());
     match ability.first_exam().filter(|_| seems_implemented) {
         None => {
+            let mut requests = spelling.fault_free_run.events.iter().filter_map(Event::request);
+            let has_sent_none =
+                ability == Ability::Replicates && requests.all(|request| request.entries.is_empty());
+            let seen = if has_sent_none && hang.is_empty() {
+                "Your leader's appends had no entries."
+            } else {
+                hang
+            };
             let (verdict, more) = lack_of_occasion(ability, spelling).map_or_else(
-                || (Verdict::NotWrittenYet, hang.to_owned()),
+                || (Verdict::NotWrittenYet, seen.to_owned()),
                 |cause| (Verdict::CannotTell, format!("But {cause}")),
             );
             Finding::new(

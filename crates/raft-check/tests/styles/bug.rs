@@ -39,10 +39,12 @@ pub(crate) enum Bug {
     HintSearchEntersSnapshot,
     LeaderSearchEntersSnapshot,
     DiscardsStateOnLoading,
+    KeepsOldVotes,
+    PersistsOnlyNewLength,
 }
 
 /// Each bug, and the exam that is meant to find it.
-pub(crate) const BUGS: [(Bug, &str); 37] = [
+pub(crate) const BUGS: [(Bug, &str); 39] = [
     (Bug::VotesTwice, "one-vote"),
     (Bug::CountsVotesTwice, "repeated-vote"),
     (Bug::SteppingDownClearsVote, "candidate-vote-kept"),
@@ -80,4 +82,6 @@ pub(crate) const BUGS: [(Bug, &str); 37] = [
     (Bug::HintSearchEntersSnapshot, "conflict-after-snapshot"),
     (Bug::LeaderSearchEntersSnapshot, "diverged-after-snapshot"),
     (Bug::DiscardsStateOnLoading, "term-survives"),
+    (Bug::KeepsOldVotes, "votes-reset"),
+    (Bug::PersistsOnlyNewLength, "last-conflict-survives"),
 ];

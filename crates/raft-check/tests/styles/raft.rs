@@ -67,6 +67,8 @@ pub(crate) struct Raft {
     apply_at: Option<Duration>,
     leader_heard_at: Duration,
     votes: Vec<usize>,
+    /// Everybody who has ever voted for this node.
+    old_votes: Vec<usize>,
     wins: u32,
     next: Vec<i64>,
     matched: Vec<i64>,
@@ -351,6 +353,12 @@ impl Raft {
         if !self.votes.contains(&from) || self.has(Bug::CountsVotesTwice) {
             self.votes.push(from);
         }
+        if self.has(Bug::KeepsOldVotes) && self.role == Role::Candidate {
+            self.old_votes.extend(&self.votes);
+            self.old_votes.sort_unstable();
+            self.old_votes.dedup();
+            self.votes.clone_from(&self.old_votes);
+        }
         match self.role {
             _ if self.votes.len() <= self.size / 2 => {}
             Role::PreCandidate => self.campaign(Role::Candidate),
@@ -451,7 +459,9 @@ impl Raft {
             if self.term_at(entry.index) != Some(entry.term) || self.has(Bug::TruncatesWithoutConflict) {
                 self.state.log.retain(|stored| stored.index < entry.index);
                 self.state.log.push(entry);
-                self.persist();
+                if !self.has(Bug::PersistsOnlyNewLength) || self.state.log.len() != self.disk.log.len() {
+                    self.persist();
+                }
             }
         }
         self.commit_to(append.leader_commit.min(end));
