@@ -482,8 +482,10 @@ impl RequestFormat {
         reader: &Reader,
     ) -> Option<Self> {
         let mut samples = downsample(all);
-        // Go may leave out fields that are 0, so the sample with the most fields comes first.
-        samples.sort_by_cached_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
+        // Go may leave out fields that are 0, so the sample with the most fields of Figure 2 comes first.
+        samples.sort_by_cached_key(|(body, _)| {
+            std::cmp::Reverse((reader.pointers(body, kind).all().len(), parts(body).len()))
+        });
         let pointers = reader.pointers(&samples.first()?.0, kind);
         let bodies: Vec<_> = all.iter().map(|(body, _)| body).collect();
         let carried = CarriedRequest::find(&bodies, &pointers).filter(|_| kind != Kind::Snapshot);

@@ -87,3 +87,9 @@ fn append_with_a_request_and_without_its_zeros_is_no_forwarded_request() {
         assert_verdicts(style, 0, &["append", "majority-commits"], Verdict::Passed);
     }
 }
+
+#[test]
+fn end_of_the_log_is_found_if_each_vote_request_leaves_out_another_zero() {
+    // Node 0 campaigns with entries, and another node without.
+    assert_verdicts(Style::draw(13_072), 13_072, &["append"], Verdict::Passed);
+}
