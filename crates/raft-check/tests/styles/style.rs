@@ -318,6 +318,8 @@ impl Style {
             Bug::LeaderSearchEntersSnapshot => {
                 (self.lacks_snapshots, self.hint, self.cuts_then_refuses) = (false, Hint::Conflict, false);
             }
+            // Cutting first changes the length, which makes this bug harmless.
+            Bug::PersistsOnlyNewLength => (self.lacks_restarts, self.cuts_then_refuses) = (false, false),
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,
             Bug::FollowerTakesNoTermFromAppends => self.campaigns_at_start = true,
