@@ -1,7 +1,6 @@
 //! Which parts of the page are open.
 
 use crate::browser;
-use crate::features::trace::Labels;
 use raft_tape::Trace;
 use std::rc::Rc;
 
@@ -71,7 +70,17 @@ pub enum Overlay {
     /// The gallery, optionally opened at a card.
     Gallery(Option<String>),
     /// A trace from `raftarium check`.
-    Trace(Rc<Trace>, Labels),
+    Trace(Rc<Trace>, TraceLabels),
+}
+
+/// The optional fields that a file has next to those of its [`Trace`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(default)]
+pub struct TraceLabels {
+    /// What the program calls each node. Without these, the texts have letters and "you".
+    pub(super) node_ids: Vec<String>,
+    /// The row and the index of the entry that the reason names.
+    pub(super) named_entry: Option<(usize, u32)>,
 }
 
 /// A tab of the side panel, or on a phone a sheet that slides over the stage.

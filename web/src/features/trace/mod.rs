@@ -8,16 +8,6 @@ use crate::features::request::Request;
 use raft_tape::Trace;
 use std::rc::Rc;
 
-/// The optional fields that a file has next to those of its [`Trace`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Deserialize)]
-#[serde(default)]
-pub struct Labels {
-    /// What the program calls each node. Without these, the texts have letters and "you".
-    node_ids: Vec<String>,
-    /// The row and the index of the entry that the reason names.
-    named_entry: Option<(usize, u32)>,
-}
-
 /// Returns the request that shows a trace file. Not inlined, so that the page loads this code only when it is used.
 ///
 /// # Errors

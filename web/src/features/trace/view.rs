@@ -2,8 +2,9 @@
 
 use crate::browser::address;
 use crate::features::gallery::page::CardsPage;
+use crate::features::layout::TraceLabels;
 use crate::features::layout::is_compact;
-use crate::features::trace::{Labels, texts};
+use crate::features::trace::texts;
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::layout::count_as_f64;
 use crate::stage::svg::set;
@@ -17,7 +18,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct TraceProps {
     pub trace: Rc<Trace>,
-    pub labels: Labels,
+    pub labels: TraceLabels,
     pub onclose: Callback<()>,
 }
 
@@ -93,7 +94,7 @@ pub fn TracePage(
     }
 }
 
-fn board(trace: &Trace, step: &Step, labels: &Labels, is_proof: bool) -> Html {
+fn board(trace: &Trace, step: &Step, labels: &TraceLabels, is_proof: bool) -> Html {
     let (width, pitch) = if is_compact() {
         (360.0, 30.0)
     } else {
