@@ -143,6 +143,7 @@ export class Lab {
   async submit(text: string, node?: string): Promise<void> {
     const form = this.page.locator('[data-form="submit"]:visible').first();
     if (node) await chooseOption(form.locator('[data-field="node"]'), node);
+    await focusWhenReachable(form.locator('[data-field="command"]'));
     await form.locator('[data-field="command"]').fill(text);
     await form.locator('[data-field="command"]').press("Enter");
   }
@@ -330,9 +331,14 @@ export async function arrowToOption(select: Locator, value: string): Promise<voi
   for (let left = Math.abs(to - from); left > 0; left--) await select.page().keyboard.press(to > from ? "ArrowDown" : "ArrowUp");
 }
 
+/** Behind a dialog that is about to close, `focus()`, `fill()` and `press()` do not wait, and their keys go to the dialog. */
+async function focusWhenReachable(control: Locator): Promise<void> {
+  await expect.poll(() => control.evaluate((element) => (element.focus(), (element.getRootNode() as Document).activeElement === element))).toBe(true);
+}
+
 /** Chooses an option with the keyboard. The list of a select is a window of the browser, which Playwright's mouse cannot reach. */
 export async function chooseOption(select: Locator, value: string): Promise<void> {
-  await select.focus();
+  await focusWhenReachable(select);
   await arrowToOption(select, value);
   await expect(select).toHaveValue(value);
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
 import { arrowToOption, dragSlider, expect, tripleClick, type Lab } from "./lab.ts";
+import { settle } from "./waits.ts";
 
 /** The page's commands by name, from web/src/lab/command/table.rs. */
 export const COMMANDS = new Map(
@@ -194,9 +195,14 @@ export class KeyboardUser extends User {
     if (button) return this.activate(button, name);
     await this.press("palette");
     await this.write("field:palette", label);
+    await settle(this.page);
     const hit = this.page.locator(`.palette-hit[data-item="${name}"]`);
-    for (let left = Number((await hit.getAttribute("id"))!.replace("hit-", "")); left > 0; left--) await this.page.keyboard.press("ArrowDown");
+    for (let left = Number((await hit.getAttribute("id"))!.replace("hit-", "")); left > 0; left--) {
+      await this.page.keyboard.press("ArrowDown");
+      await settle(this.page);
+    }
     await this.page.keyboard.press("Enter");
+    await expect(hit).toHaveCount(0);
   }
 
   protected async activate(control: Locator, name: string): Promise<void> {
