@@ -89,7 +89,7 @@ fn run_stages(stages: &[Stage]) -> Result<()> {
         }
     }
     print!(
-        "{errors}\n{table}{:<13}{:>5} s\n{failures}",
+        "\n{table}{:<13}{:>5} s\n{errors}{failures}",
         "total",
         started.elapsed().as_secs()
     );
