@@ -66,10 +66,14 @@ cargo package --locked "${libraries[@]/#/--package=}" --package=raftarium
 cd "$work"
 mkdir unpacked
 for archive in target/package/*.crate; do tar -xzf "$archive" -C unpacked; done
+for directory in unpacked/*; do
+    for file in README.md LICENSE-MIT LICENSE-APACHE; do
+        test -s "$directory/$file" || { echo "$directory lacks $file" >&2; exit 1; }
+    done
+done
 patches=()
 for library in "${libraries[@]}"; do
     directory=$(echo "$work/unpacked/$library"-[0-9]*)
-    test -s "$directory/README.md"
     patches+=(--config "patch.crates-io.$library.path=\"$directory\"")
 done
 cargo install --debug --root "$work/from-packages" --path unpacked/raftarium-[0-9]* "${patches[@]}"
