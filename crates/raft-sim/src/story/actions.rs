@@ -390,7 +390,6 @@ mod tests {
     use super::*;
     use raft::Micros;
 
-    /// A running timer keeps its old timeout, so the text must say "will use", not "uses".
     #[test]
     fn new_timeouts_are_described_with_their_values() {
         let text_of = |min, max, language| {

@@ -104,7 +104,7 @@ struct Answer {
 }
 
 impl Answer {
-    /// Returns how far the node's clock is ahead of a clock that is itself `offset` of this machine's.
+    /// Returns how far the node's clock is ahead of this machine's, beyond the known `offset`, in microseconds.
     fn offset_error(&self, offset: i64) -> i64 {
         let node_time = |time: u64| time.saturating_add_signed(offset);
         clock_difference(
