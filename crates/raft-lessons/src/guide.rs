@@ -135,6 +135,7 @@ impl Guide {
 
     /// The old name of [`Guide::names`].
     #[deprecated(note = "use `names`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn cast(&self) -> NodeNames {
         self.names()

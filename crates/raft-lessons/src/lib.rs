@@ -52,6 +52,7 @@ pub use look::{Family, Look};
 pub use node_ref::{NoSuchNode, NodeNames, NodeRef};
 pub use sign::Sign;
 #[expect(deprecated, reason = "programs that use it must still compile")]
+#[doc(hidden)]
 pub use tour::CHAPTERS;
 pub use tour::{CORE_CHAPTERS, TOUR, tour_successor};
 
@@ -72,6 +73,7 @@ mod renamed {
     pub use crate::JudgeError as Judged;
 }
 #[expect(deprecated, reason = "programs that use the old names must still compile")]
+#[doc(hidden)]
 pub use renamed::{Cast, Deed, Judged, Part, Stuck, Who};
 
 // The old name of `NoSuchNode`. It is a re-export, because programs create values with `Nobody(...)`, which a
@@ -81,6 +83,7 @@ pub use node_ref::NoSuchNode as Nobody;
 
 /// The old name of [`autoplay`].
 #[deprecated(note = "use `autoplay`")]
+#[doc(hidden)]
 pub mod robot {
     pub use crate::autoplay::{Played, check, play};
 }

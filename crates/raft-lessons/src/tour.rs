@@ -24,6 +24,7 @@ pub const CORE_CHAPTERS: usize = 8;
 
 /// The twelve chapters of the first tour. Programs rely on their tour stops, so the files never change.
 #[deprecated(note = "use `TOUR`")]
+#[doc(hidden)]
 pub const CHAPTERS: [&str; 12] = [
     include_str!("../first-tour/01-agree.txt"),
     include_str!("../first-tour/02-leader.txt"),

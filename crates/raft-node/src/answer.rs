@@ -69,4 +69,5 @@ impl<T> Future for AnswerFuture<T> {
 
 /// The former name of [`AnswerFuture`].
 #[deprecated(note = "renamed to `AnswerFuture`")]
+#[doc(hidden)]
 pub type Coming<T> = AnswerFuture<T>;

@@ -1,4 +1,5 @@
 //! Shows a node with any state machine to `raftarium watch`, `raftarium incident`, `raftarium members` and Prometheus.
+//! Requires the feature `server`.
 //!
 //! The routes are those of the key-value server that change nothing: `/v1/cluster`, `/v1/history`, `/v1/tape`,
 //! `/metrics`, `/livez` and `/readyz`. The page and incidents need a tape: see

@@ -37,6 +37,57 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A handle to a running node. Clones refer to the same node. It runs until [`Node::shut_down`] or
 /// [`Node::kill`], or until all handles are dropped.
+///
+/// # Example
+///
+/// A cluster of one node, in memory:
+///
+/// ```
+/// use raft_node::{Command, Frozen, Node, NodeId, Options, StateMachine, storage, transport};
+/// use std::io::{self, Read};
+///
+/// /// Counts the commands that the cluster has agreed on.
+/// struct Counter(u64);
+///
+/// impl StateMachine for Counter {
+///     fn apply(&mut self, _command: Command<'_>) -> Vec<u8> {
+///         self.0 += 1;
+///         self.0.to_le_bytes().to_vec()
+///     }
+///
+///     fn freeze(&self) -> Frozen {
+///         let count = self.0.to_le_bytes();
+///         Box::new(move |file| file.write_all(&count))
+///     }
+///
+///     fn restore(&mut self, data: &mut dyn Read) -> io::Result<()> {
+///         let mut count = [0; 8];
+///         data.read_exact(&mut count)?;
+///         self.0 = u64::from_le_bytes(count);
+///         Ok(())
+///     }
+/// }
+///
+/// let network = transport::Local::new();
+/// let options = Options::new(NodeId(1), [NodeId(1)]);
+/// let node = Node::start(&options, storage::Memory::new(), network.join(NodeId(1)), Counter(0))?;
+/// node.wait_for_leader(std::time::Duration::from_secs(5))?;
+///
+/// let answer = node.submit(b"anything").wait()?;
+/// assert_eq!(answer, 1_u64.to_le_bytes());
+/// assert_eq!(node.read(|counter| counter.0).wait()?, 1);
+/// node.shut_down();
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+///
+/// # Threads
+///
+/// One thread runs the protocol. One writes to the disk, with a single sync for all pending writes. One
+/// applies commands and answers clients. No async runtime is needed: you can block on an answer or await it.
+///
+/// A thread that has received a message or a request can run the protocol and write to the disk itself, because
+/// waking another thread would take longer. So calls of [`Storage`] and [`Transport`] come from several threads, but
+/// writes never at the same time. Only its own thread uses the state machine.
 #[derive(Debug)]
 pub struct Node<M: StateMachine>(Arc<Shared<M>>);
 

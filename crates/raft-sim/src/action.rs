@@ -15,6 +15,21 @@ use serde::{Deserialize, Serialize};
 use serialized::SerializedAction;
 
 /// A user action. Recordings store actions, so add new variants only at the end.
+///
+/// ```
+/// use raft_sim::{Action, Cluster, Instant, NodeId, Settings};
+///
+/// let mut cluster = Cluster::new(Settings::default(), 7)?;
+/// let minority = vec![NodeId(1), NodeId(2)];
+/// let majority = vec![NodeId(3), NodeId(4), NodeId(5)];
+/// cluster.act(Action::Partition { groups: vec![minority, majority.clone()] })?;
+/// cluster.run_until(Instant(2_000_000));
+/// assert!(cluster.leader().is_some_and(|leader| majority.contains(&leader)));
+///
+/// // An impossible action is refused.
+/// assert!(cluster.act(Action::Stop { node: NodeId(9) }).is_err());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "SerializedAction", into = "SerializedAction")]
 #[non_exhaustive]

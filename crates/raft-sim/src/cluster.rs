@@ -66,6 +66,22 @@ pub(crate) enum ScheduledEvent {
 }
 
 /// Raft cluster in simulated time: nodes, disks, network and client.
+///
+/// It only goes forward. To go back, or to get a recording, use a [`Run`](crate::Run).
+///
+/// ```
+/// use raft_sim::{Action, Cluster, Instant, Settings};
+///
+/// let mut cluster = Cluster::new(Settings::default(), 7)?;
+/// cluster.run_until(Instant(1_000_000));
+/// let node = cluster.leader().expect("elected within a second");
+/// let before = cluster.applied(node);
+///
+/// cluster.act(Action::Submit { node, command: "set x 5".into() })?;
+/// cluster.run_until(Instant(2_000_000));
+/// assert!(cluster.applied(node) > before);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Cluster {
     settings: Settings,

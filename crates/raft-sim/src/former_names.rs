@@ -1,7 +1,8 @@
 //! Former names of public items, kept so that programs that use them still compile.
 //!
 //! Former enum names are re-exported with `pub use`, because variants cannot be imported through a type
-//! alias. Re-exports cannot have a deprecation warning.
+//! alias. Re-exports cannot have a deprecation warning. They need their own `doc(hidden)`: that of the glob
+//! import does not hide them.
 
 use crate::exhaustive::Broken;
 use crate::faults::{FaultProfile, FaultRun};
@@ -16,6 +17,7 @@ use crate::{
 pub type Carried<'a> = MessagePreview<'a>;
 
 /// Former name of `DifferenceCause`.
+#[doc(hidden)]
 pub use crate::DifferenceCause as Cause;
 
 /// Former name of `ClientSettings`.
@@ -31,9 +33,11 @@ pub type ClockDial = ClockSettings;
 pub type DiskDials = DiskSettings;
 
 /// Former name of `MissingProgress`.
+#[doc(hidden)]
 pub use crate::MissingProgress as Lack;
 
 /// Former name of `Invariant`.
+#[doc(hidden)]
 pub use crate::Invariant as Law;
 
 /// Former name of `LinkSettings`.
@@ -45,6 +49,7 @@ pub type LinkDials = LinkSettings;
 pub type Mark = LogPosition;
 
 /// Former name of `MonotonicValue`.
+#[doc(hidden)]
 pub use crate::MonotonicValue as Measure;
 
 /// Former name of `MessageId`.
@@ -52,6 +57,7 @@ pub use crate::MonotonicValue as Measure;
 pub type MessageName = MessageId;
 
 /// Former name of `UnansweredReason`.
+#[doc(hidden)]
 pub use crate::UnansweredReason as Neglect;
 
 /// Former name of `Packet`.
@@ -59,6 +65,7 @@ pub use crate::UnansweredReason as Neglect;
 pub type Parcel = Packet;
 
 /// Former name of `PacketKind`.
+#[doc(hidden)]
 pub use crate::PacketKind as ParcelKind;
 
 /// Former name of `ReadSettings`.
@@ -66,6 +73,7 @@ pub use crate::PacketKind as ParcelKind;
 pub type ReadDials = ReadSettings;
 
 /// Former name of `MessageContent`.
+#[doc(hidden)]
 pub use crate::MessageContent as Says;
 
 /// Former name of `SnapshotSettings`.
@@ -73,9 +81,11 @@ pub use crate::MessageContent as Says;
 pub type SnapshotDials = SnapshotSettings;
 
 /// Former name of `WrongAnswer`.
+#[doc(hidden)]
 pub use crate::WrongAnswer as Untruth;
 
 /// Former name of `EventKind`.
+#[doc(hidden)]
 pub use crate::EventKind as What;
 
 /// Former name of [`crate::faults`].
@@ -132,6 +142,7 @@ pub mod lenient {
 impl Violation {
     /// Former name of `invariant`.
     #[deprecated(note = "renamed to `invariant`")]
+    #[doc(hidden)]
     #[must_use]
     pub const fn law(&self) -> Invariant {
         self.invariant()
@@ -141,6 +152,7 @@ impl Violation {
 impl Broken {
     /// Former name of `invariant`.
     #[deprecated(note = "renamed to `invariant`")]
+    #[doc(hidden)]
     #[must_use]
     pub const fn law(&self) -> Option<Invariant> {
         self.invariant()
@@ -150,6 +162,7 @@ impl Broken {
 impl Goal {
     /// Former name of `is_invariant`.
     #[deprecated(note = "renamed to `is_invariant`")]
+    #[doc(hidden)]
     #[must_use]
     pub const fn is_a_law(&self) -> bool {
         self.is_invariant()
@@ -159,6 +172,7 @@ impl Goal {
 impl JumpTo {
     /// Former name of `matches`.
     #[deprecated(note = "renamed to `matches`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn is_told_by(self, record: &Record) -> bool {
         self.matches(record)
@@ -168,11 +182,13 @@ impl JumpTo {
 impl FaultRun {
     /// Former name of `RECOVERY_TIMEOUTS`.
     #[deprecated(note = "renamed to `RECOVERY_TIMEOUTS`")]
+    #[doc(hidden)]
     pub const PATIENCE: u64 = Self::RECOVERY_TIMEOUTS;
 }
 
 impl FaultProfile {
     /// Former name of `FIRST_EXTREME_RUN`.
     #[deprecated(note = "renamed to `FIRST_EXTREME_RUN`")]
+    #[doc(hidden)]
     pub const CORNER_STORMS: u64 = Self::FIRST_EXTREME_RUN;
 }

@@ -5,15 +5,33 @@
 //! [`Fingerprint`].
 //!
 //! ```
-//! use raft_sim::{Action, Cluster, Instant, NodeId, Observed, Settings};
+//! use raft_sim::{Action, Cluster, Instant, Settings};
 //!
-//! let mut cluster = Cluster::new(Settings::default(), 7)?;
-//! cluster.run_until(Instant(1_000_000));
-//! cluster.act(Action::Submit { node: NodeId(1), command: "set 5".into() })?;
-//! cluster.run_until(Instant(2_000_000));
-//! assert_eq!(cluster.violations().count(), 0);
+//! let mut cluster = Cluster::new(Settings::default(), 7)?; // Five nodes, and the seed 7.
+//! cluster.run_until(Instant(1_000_000)); // Times are microseconds.
+//! let first = cluster.leader().expect("elected within a second");
+//!
+//! cluster.act(Action::Stop { node: first })?;
+//! cluster.run_until(Instant(3_000_000));
+//! assert!(cluster.leader().is_some_and(|leader| leader != first));
+//! assert_eq!(cluster.violations().count(), 0); // Invariants are checked after every event.
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! | to | use |
+//! |---|---|
+//! | run a cluster, and break it | [`Cluster`], [`Settings`], [`Action`] |
+//! | look at nodes, logs and messages | [`Observed`] |
+//! | read what happened, and why | [`Journal`], [`story`] |
+//! | go back in time | [`Run`] |
+//! | save, share and replay a run | [`Recording`], [`link`] |
+//! | start from the logs of a figure or an exercise | [`given`] |
+//! | run clusters with random faults | [`faults`] |
+//! | find a run in which something happens, and make it small | [`search`], [`shrink`] |
+//! | switch off a rule of Raft | [`Settings::rules`], [`mutants`] |
+//! | try every order of events | [`exhaustive`] |
+//!
+//! The crate has no features. It re-exports the core as [`raft`], with `serde`, `digest` and `mutants` on.
 #![warn(missing_docs)]
 
 #[macro_use]
@@ -47,6 +65,7 @@ pub use cluster::view::{
 pub use cluster::{Cluster, Tapes};
 pub use explore::{exhaustive, faults, generate, goal, mutants, search, shrink};
 pub use fingerprint::Fingerprint;
+#[doc(hidden)]
 pub use former_names::*;
 pub use id::{Endpoint, EventId, Letter, MessageId, SubmissionId, letter, node_name, show_node_numbers};
 pub use invariants::{

@@ -28,6 +28,19 @@ pub const COMMAND_BYTES_MAX: u32 = 1_024;
 pub(crate) const ENTRY_BYTES_MAX: u32 = COMMAND_BYTES_MAX + 32;
 
 /// The settings of a cluster. Together with a seed, they determine the start of a run.
+///
+/// ```
+/// use raft_sim::{Cluster, Instant, Settings};
+///
+/// // Three nodes on a network that loses one message in ten.
+/// let mut settings = Settings { nodes: 3, ..Settings::default() };
+/// settings.link.loss_per_million = 100_000;
+///
+/// let mut cluster = Cluster::new(settings, 7)?;
+/// cluster.run_until(Instant(2_000_000));
+/// assert!(cluster.leader().is_some());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {

@@ -29,6 +29,7 @@ pub use actions::acted;
 use clients::command;
 pub use clients::{answer, entry_text, store_entry};
 pub use errors::Localized;
+#[doc(hidden)]
 pub use former_names::*;
 pub use invariants::{goal_says, invariant_name, invariant_says, section};
 pub use messages::route;

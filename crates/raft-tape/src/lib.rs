@@ -52,4 +52,5 @@ pub use trace::Trace;
 
 /// The former name of [`Chunk`].
 #[deprecated(note = "renamed to `Chunk`")]
+#[doc(hidden)]
 pub type Piece = Chunk;

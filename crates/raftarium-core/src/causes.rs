@@ -30,6 +30,7 @@ impl Causes {
 
     /// No inputs.
     #[deprecated(note = "renamed to `Causes::NONE`")]
+    #[doc(hidden)]
     pub const NOTHING: Self = Self::NONE;
 
     /// Creates causes with one input.
@@ -40,6 +41,7 @@ impl Causes {
 
     /// Creates causes with one input.
     #[deprecated(note = "renamed to `Causes::of`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn to(input: InputId) -> Self {
         Self::of(input)

@@ -132,6 +132,17 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
+//! # Features
+//!
+//! None is on by default. `cargo doc --all-features` shows their items.
+//!
+//! | feature | adds |
+//! |---|---|
+//! | `codec` | `encode` and `decode`, `Node::checkpoint` and `Recovered::from_writes` |
+//! | `serde` | `Serialize` and `Deserialize`, also for a whole [`Node`] |
+//! | `digest` | `Node::digest`, to compare the states of two nodes |
+//! | `mutants` | the switches of [`Rules`], for simulators |
+//!
 //! # Frequently asked questions
 //!
 //! | question | answer |
@@ -244,6 +255,7 @@ pub use time::{Instant, Micros};
 
 /// The former name of [`Causes`].
 #[deprecated(note = "renamed to `Causes`")]
+#[doc(hidden)]
 pub type Due = Causes;
 
 /// The former name of [`ProgressState`]. A re-export, because variants cannot be imported through a type alias.
@@ -252,6 +264,7 @@ pub use status::ProgressState as PeerPace;
 
 /// The former name of the module [`random`].
 #[deprecated(note = "renamed to `random`")]
+#[doc(hidden)]
 pub mod draw {
     pub use crate::random::{mix, within};
 }

@@ -1,4 +1,5 @@
-//! The key-value store as a server, for Redis clients and for HTTP.
+//! The key-value store as a server, for Redis clients and for HTTP. Requires the feature `server`, and
+//! `scripts` for `EVAL`.
 
 mod clients;
 mod connection_commands;

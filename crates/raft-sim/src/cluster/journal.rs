@@ -397,6 +397,19 @@ impl Serialize for Causes {
 }
 
 /// The latest records of a run, in the order of their events.
+///
+/// ```
+/// use raft_sim::{Cluster, Instant, Settings, story};
+///
+/// let mut cluster = Cluster::new(Settings::default(), 7)?;
+/// cluster.run_until(Instant(1_000_000));
+/// for description in cluster.journal().iter().map(story::describe) {
+///     if description.importance == story::Importance::Main {
+///         println!("{}", description.title());
+///     }
+/// }
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Journal {
     records: AppendList<Record>,

@@ -11,6 +11,16 @@ use crate::settings::{ClockSettings, LinkSettings};
 use raft::{Configuration, Index, Instant, LogId, NodeId, Status, Term};
 
 /// Cluster that can be displayed. All times refer to the clock of [`Observed::now`].
+///
+/// ```
+/// use raft_sim::{Cluster, Instant, Observed, Role, Settings};
+///
+/// let mut cluster = Cluster::new(Settings::default(), 7)?;
+/// cluster.run_until(Instant(1_000_000));
+/// let nodes = cluster.node_ids().filter_map(|id| cluster.node(id));
+/// assert_eq!(nodes.filter(|node| node.status.role == Role::Follower).count(), 4);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 pub trait Observed {
     /// Current time, measured from the start of the run.
     fn now(&self) -> Instant;

@@ -359,6 +359,7 @@ impl FaultRun {
 
     /// Former name of [`FaultRun::profile`].
     #[deprecated(note = "renamed to `profile`")]
+    #[doc(hidden)]
     #[must_use]
     pub const fn dials(&self) -> &FaultProfile {
         &self.profile
@@ -372,6 +373,7 @@ impl FaultRun {
 
     /// Former name of [`FaultRun::failures`].
     #[deprecated(note = "renamed to `failures`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn lapses(&self) -> &[Failure] {
         &self.failures

@@ -226,6 +226,7 @@ pub const KEPT: u64 = 1_000;
 
 /// Former name of `reference_recording`.
 #[deprecated(note = "renamed to `reference_recording`")]
+#[doc(hidden)]
 #[must_use]
 pub fn kept(number: u64) -> Recording {
     reference_recording(number)

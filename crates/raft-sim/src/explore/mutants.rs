@@ -148,6 +148,7 @@ fn search(settings: &Settings) -> Vec<&'static Mutant> {
 }
 
 /// Former name of [`RuleOwner`].
+#[doc(hidden)]
 pub use self::RuleOwner as Part;
 
 #[cfg(test)]

@@ -118,6 +118,7 @@ impl Search {
 
     /// Former name of [`Search::with_profiles`].
     #[deprecated(note = "renamed to `with_profiles`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn with_dials(self, profile: impl Fn(u64) -> FaultProfile + Send + Sync + 'static) -> Self {
         self.with_profiles(profile)
@@ -245,6 +246,7 @@ impl Search {
 }
 
 /// Former name of [`SearchProgress`].
+#[doc(hidden)]
 pub use self::SearchProgress as Step;
 
 #[cfg(test)]

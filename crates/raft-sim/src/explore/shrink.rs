@@ -488,4 +488,5 @@ fn passes_with_all_rules(recording: &Recording) -> bool {
 }
 
 /// Former name of [`ShrinkProgress`].
+#[doc(hidden)]
 pub use self::ShrinkProgress as Step;

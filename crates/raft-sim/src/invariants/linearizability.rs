@@ -164,4 +164,5 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
 }
 
 /// Former name of [`LinearizabilityOutcome`].
+#[doc(hidden)]
 pub use self::LinearizabilityOutcome as Verdict;

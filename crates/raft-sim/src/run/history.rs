@@ -37,6 +37,21 @@ const RECORDS_PER_CHECKPOINT: u64 = 128;
 const RESTORED_EVENTS_MIN: u64 = 8_000;
 
 /// A run that can continue, go back, and accept actions at any place.
+///
+/// ```
+/// use raft_sim::{Action, Instant, Run, Settings};
+///
+/// let mut run = Run::new(Settings::default(), 7)?;
+/// run.advance_to(Instant(1_000_000));
+/// let first = run.cluster().leader().expect("elected within a second");
+/// run.act(Action::Stop { node: first })?;
+/// run.advance_to(Instant(3_000_000));
+/// assert_ne!(run.cluster().leader(), Some(first));
+///
+/// run.seek(Instant(999_000)); // Just before the crash.
+/// assert_eq!(run.cluster().leader(), Some(first));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Run {
     present: Cluster,

@@ -32,6 +32,19 @@ pub struct Stamped {
 }
 
 /// Everything that is needed to replay a run, and a fingerprint to check the result.
+///
+/// ```
+/// use raft_sim::{Action, Instant, NodeId, Recording, Run, Settings};
+///
+/// let mut run = Run::new(Settings::default(), 7)?;
+/// run.act(Action::Stop { node: NodeId(1) })?;
+/// run.advance_to(Instant(1_000_000));
+///
+/// let text = run.recording().to_json(); // `raftarium open` shows a file with this text.
+/// let replayed = Recording::from_json(&text)?.replay()?;
+/// assert_eq!(replayed.fingerprint(), run.cluster().fingerprint());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recording {
     /// Version of the recording format. Only [`Recording::FORMAT`] is supported.

@@ -8,6 +8,7 @@ use crate::{Invariant, Journal, Record};
 pub type Telling = Description;
 
 /// Former name of `Localized`.
+#[doc(hidden)]
 pub use super::Localized as Told;
 
 /// Former name of `describe`.

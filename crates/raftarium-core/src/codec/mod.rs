@@ -1,4 +1,5 @@
 //! Binary encoding of messages, writes, snapshots and entries, for the network and the disk.
+//! Requires the feature `codec`.
 //!
 //! ```
 //! use raftarium_core::{ClusterId, Envelope, Message, NodeId, Term};

@@ -20,7 +20,7 @@ use alloc::vec::Vec;
 impl Node {
     /// Returns this node with every byte of the clients' commands set to zero. The lengths of the commands do
     /// not change, nor do blank entries and configurations. The node behaves as before, because Raft uses
-    /// only the lengths.
+    /// only the lengths. Requires the feature `serde`.
     #[must_use]
     pub fn without_commands(mut self) -> Self {
         let Self {
@@ -141,7 +141,7 @@ fn erased<'a>(first: Index, entries: impl Iterator<Item = Entry<'a>>) -> Segment
 
 impl Entries {
     /// Returns these entries with every byte of the commands set to zero. The lengths of the commands do not
-    /// change, nor do blank entries and configurations.
+    /// change, nor do blank entries and configurations. Requires the feature `serde`.
     #[must_use]
     pub fn without_commands(&self) -> Self {
         let mut erased = erased(self.first_index(), self.iter());

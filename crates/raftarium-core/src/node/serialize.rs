@@ -92,7 +92,8 @@ impl<'de> Deserialize<'de> for Node {
 }
 
 impl Node {
-    /// Returns this node with events switched on or off. They have no effect on its other outputs.
+    /// Returns this node with events switched on or off. They have no effect on its other outputs. Requires the
+    /// feature `serde`.
     #[must_use]
     pub fn with_events(mut self, events: bool) -> Self {
         self.config.events = events;

@@ -50,21 +50,21 @@ struct Digest<'a> {
 
 impl Node {
     /// Hashes all state that affects this node's future behaviour, except settings and times. All outputs
-    /// must have been polled. `rename_node` renames nodes.
+    /// must have been polled. `rename_node` renames nodes. Requires the feature `digest`.
     pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
         Digest { rename_node, into }.whole_node(self);
     }
 }
 
 impl Envelope {
-    /// Hashes the whole message. `rename_node` renames nodes.
+    /// Hashes the whole message. `rename_node` renames nodes. Requires the feature `digest`.
     pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
         Digest { rename_node, into }.envelope(self);
     }
 }
 
 impl Write {
-    /// Hashes the contents of the write, but not its id. `rename_node` renames nodes.
+    /// Hashes the contents of the write, but not its id. `rename_node` renames nodes. Requires the feature `digest`.
     pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
         let Self {
             id: _,
@@ -82,7 +82,7 @@ impl Write {
 }
 
 impl Entries {
-    /// Hashes the ids and the contents of these entries. `rename_node` renames nodes.
+    /// Hashes the ids and the contents of these entries. `rename_node` renames nodes. Requires the feature `digest`.
     pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
         Digest { rename_node, into }.entries(self);
     }

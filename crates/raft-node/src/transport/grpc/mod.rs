@@ -16,7 +16,8 @@ const IDENTIFY: &str = "/raft.v1.Transport/Identify";
 const SEND: &str = "/raft.v1.Transport/Send";
 const SEND_SNAPSHOT: &str = "/raft.v1.Transport/SendSnapshot";
 
-/// A gRPC transport, which serves `raft.v1.Transport` of the file `proto/transport.proto` in this crate.
+/// A gRPC transport, which serves `raft.v1.Transport` of the file `proto/transport.proto` in this crate. Requires
+/// the feature `grpc`.
 ///
 /// It runs on a thread of its own, so the program needs no async runtime.
 pub struct Grpc {

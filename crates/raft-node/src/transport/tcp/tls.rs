@@ -21,7 +21,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// The certificates of a node: its own, and that of the authority that signs the certificates of all nodes.
+/// The certificates of a node: its own, and that of the authority that signs the certificates of all nodes. Requires
+/// the feature `tls`.
 #[derive(Clone, Debug)]
 pub struct Tls {
     pub(in crate::transport) client: Arc<ClientConfig>,
@@ -30,13 +31,13 @@ pub struct Tls {
 
 const SAME_AUTHORITY_HINT: &str = "the same authority must sign the certificates of all nodes";
 
-/// Returns the DNS name in the certificate of a node.
+/// Returns the DNS name in the certificate of a node. Requires the feature `tls`.
 #[must_use]
 pub fn certificate_name(node: NodeId) -> String {
     format!("node-{node}.raft")
 }
 
-/// Returns the time at which the first certificate in a PEM file expires.
+/// Returns the time at which the first certificate in a PEM file expires. Requires the feature `tls`.
 ///
 /// # Errors
 /// The file cannot be read, or has no valid certificate.
@@ -119,7 +120,7 @@ impl Tls {
 
 impl Tcp {
     /// Like [`Tcp::listen`], but encrypts all messages, and accepts only nodes with their own certificate
-    /// from the same authority.
+    /// from the same authority. Requires the feature `tls`.
     ///
     /// # Errors
     /// See [`Tcp::listen`].

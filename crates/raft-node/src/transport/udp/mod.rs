@@ -21,7 +21,8 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
 
 /// A UDP transport. Short messages travel by UDP. Long messages, forwarded commands and snapshots travel by
-/// TCP. While datagrams do not arrive, for example because of a firewall, everything travels by TCP.
+/// TCP. While datagrams do not arrive, for example because of a firewall, everything travels by TCP. Requires the
+/// feature `tls`.
 ///
 /// Datagrams are encrypted. The nodes exchange the key over TCP, so it is secret only if that connection uses
 /// TLS.

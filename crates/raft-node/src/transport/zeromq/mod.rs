@@ -20,6 +20,7 @@ const OK: &[u8] = b"ok";
 const ERROR: &[u8] = b"error";
 
 /// A ZeroMQ transport. It neither encrypts nor authenticates, so use it only on one machine or in a trusted network.
+/// Requires the feature `zeromq`.
 ///
 /// It runs on a thread of its own, so the program needs no async runtime. It does not need libzmq either.
 pub struct ZeroMq {

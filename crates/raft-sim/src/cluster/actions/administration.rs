@@ -256,6 +256,7 @@ impl Cluster {
 
     /// Former name of `disk_settings`.
     #[deprecated(note = "renamed to `disk_settings`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn disk_dials(&self, node: NodeId) -> Option<DiskSettings> {
         self.disk_settings(node)

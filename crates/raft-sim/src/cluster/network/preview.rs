@@ -93,6 +93,7 @@ impl Cluster {
 
     /// Former name of `preview`.
     #[deprecated(note = "renamed to `preview`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn foresee(&self, name: MessageId, within: Micros) -> Option<Vec<Record>> {
         self.preview(name, within)

@@ -83,6 +83,7 @@ impl FaultRun {
 
     /// Former name of [`FaultRun::outcome`].
     #[deprecated(note = "renamed to `outcome`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn verdict(&self) -> FaultRunOutcome {
         self.outcome()

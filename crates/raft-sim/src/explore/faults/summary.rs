@@ -87,6 +87,7 @@ impl FaultRunSummary {
 
     /// Former name of [`FaultRunSummary::outcome`].
     #[deprecated(note = "renamed to `outcome`")]
+    #[doc(hidden)]
     #[must_use]
     pub fn verdict(&self) -> FaultRunOutcome {
         self.outcome()

@@ -2,7 +2,7 @@
 //!
 //! Only the rules that are off are serialized, so old recordings stay readable when rules are added.
 
-/// A rule that can be switched off.
+/// A rule that can be switched off. Requires the feature `mutants`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
     /// The rule's name. Its field in the set has the same name.
@@ -13,7 +13,8 @@ pub struct Rule {
     pub says: &'static str,
 }
 
-/// A set of rules, each on or off. [`switchable_rules!`](crate::switchable_rules) creates one.
+/// A set of rules, each on or off. [`switchable_rules!`](crate::switchable_rules) creates one. Requires the feature
+/// `mutants`.
 pub trait RuleSet: Sized {
     /// All rules on.
     const KEPT: Self;
@@ -130,7 +131,7 @@ mod written {
 }
 
 /// Creates a struct with a `bool` field for each rule, and implements [`RuleSet`] for it. Each rule has a
-/// name, the section that contains it, and a sentence that describes it.
+/// name, the section that contains it, and a sentence that describes it. Requires the feature `mutants`.
 ///
 /// ```
 /// use raftarium_core::RuleSet;
