@@ -51,7 +51,7 @@ xflags::xflags! {
             /// 8080 by default.
             optional --port n: u16
         }
-        /// Film the page in dist/ for the README, and take the preview picture for links.
+        /// Remake the docs' screenshots and animation, and the preview for links, from the page in dist/.
         cmd preview {}
         /// Measure the speed of the page in dist/, in Chromium and with Lighthouse.
         cmd measure-page {}

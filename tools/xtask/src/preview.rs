@@ -1,19 +1,26 @@
-//! `cargo xtask preview`: makes the picture that other sites show for a link to the page, and the README's
-//! animation.
+//! `cargo xtask preview`: makes the picture that other sites show for a link to the page, the README's
+//! animation, and the screenshots in the docs.
 
 use anyhow::{Result, ensure};
 
-use crate::shell::{cmd, root};
+use crate::shell::{cmd, root, target};
 use crate::tools::system;
 use crate::visit::BrowserSession;
 
 /// The file name of the picture in `web` and in the published page.
 const PREVIEW_FILE: &str = "preview.png";
 const ANIMATION_PATH: &str = "docs/page.gif";
+const PICTURES_PATH: &str = "docs/pictures";
 
 pub(crate) fn run() -> Result<()> {
     let session = BrowserSession::of_published()?;
-    system::programs(&[("ffmpeg", "ffmpeg")])?;
+    system::programs(&[("ffmpeg", "ffmpeg"), ("c++", "g++")])?;
+    cmd!("cargo build --package raftarium").run()?;
+    let status = session
+        .playwright("pictures")
+        .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"))
+        .status()?;
+    ensure!(status.success(), "some screenshots could not be taken");
     let picture = session.with(cmd!("node tests/e2e/preview.mjs"));
     picture
         .env("RAFTARIUM_PREVIEW", root().join("web").join(PREVIEW_FILE))
@@ -22,7 +29,7 @@ pub(crate) fn run() -> Result<()> {
     animation
         .env("RAFTARIUM_ANIMATION", root().join(ANIMATION_PATH))
         .run()?;
-    println!("The picture is in web/{PREVIEW_FILE}, the animation in {ANIMATION_PATH}.");
+    println!("Wrote the screenshots in {PICTURES_PATH}, web/{PREVIEW_FILE} and {ANIMATION_PATH}.");
     Ok(())
 }
 
@@ -42,8 +49,9 @@ pub(crate) fn address(given: &str) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{ANIMATION_PATH, PREVIEW_FILE, address};
-    use crate::shell::root;
+    use super::{ANIMATION_PATH, PICTURES_PATH, PREVIEW_FILE, address};
+    use crate::shell::{root, sh};
+    use regex_lite::Regex;
     use std::fs;
 
     /// Returns the width and height from the first chunk of a PNG.
@@ -77,6 +85,32 @@ mod tests {
         assert!(readme.contains(ANIMATION_PATH));
         let bytes = fs::metadata(root().join(ANIMATION_PATH)).unwrap().len();
         assert!(bytes < 1_000_000, "{bytes} bytes");
+    }
+
+    #[test]
+    fn pictures_take_less_than_600_kilobytes_together() {
+        let pictures = sh().read_dir(PICTURES_PATH).unwrap();
+        let bytes: u64 = pictures.iter().map(|path| path.metadata().unwrap().len()).sum();
+        assert!(bytes < 600_000, "{bytes} bytes");
+    }
+
+    #[test]
+    fn every_picture_is_shown_and_has_a_text_alternative() {
+        let image = Regex::new(r"!\[([^\]]*)\]\(([^)]+)\)").unwrap();
+        let mut unused = sh().read_dir(PICTURES_PATH).unwrap();
+        let mut documents = sh().read_dir("docs").unwrap();
+        documents.retain(|path| path.extension().is_some_and(|extension| extension == "md"));
+        documents.push(root().join("README.md"));
+        for document in documents {
+            for found in image.captures_iter(&sh().read_file(&document).unwrap()) {
+                let (markup, [alternative, path]) = found.extract();
+                let picture = document.with_file_name(path);
+                assert!(picture.exists(), "no such file: {markup}");
+                assert!(alternative.len() >= 40, "describe the picture: {markup}");
+                unused.retain(|other| *other != picture);
+            }
+        }
+        assert!(unused.is_empty(), "no document shows {unused:?}");
     }
 
     #[test]
