@@ -986,6 +986,7 @@ const AREAS: Record<string, Checks> = {
       const cards = /cards-[0-9a-f]+\.txt/;
       await page.route(cards, (route) => route.fulfill({ status: 200, body: "" }));
       await page.reload();
+      await shows(page, node("A", LEADS));
       await user.press("gallery");
       await shows(page, '[data-command="gallery-again"]');
       await page.unroute(cards);
@@ -1089,7 +1090,7 @@ const OTHER_PAGES: Record<string, Checks> = {
       const done = await page.locator(".opening-dots [data-done]").count();
       await user.press("next-sentence");
       await expect(page.locator(".opening-dots [data-done]")).not.toHaveCount(done);
-      await page.keyboard.press(" ");
+      await keys(page, " ");
       await lab.faster(5);
       // By then the page has stopped and restarted the first leader.
       await shows(page, '[data-command="try-send"]');

@@ -184,7 +184,8 @@ async function drive(lab: Lab, hand: Hand, save: () => Promise<void>): Promise<{
 }
 
 test("mouse, keyboard and touch each produce the same recording @chromium", daily(false), async ({ browser }) => {
-  test.setTimeout(120_000);
+  // Three whole visits.
+  test.setTimeout(360_000);
   const runs: Record<string, { recording: Recording; dropped: string }> = {};
   const at = { desk: { viewport: { width: 1280, height: 720 } }, phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } };
   const alone = async (name: string, options: (typeof at)["desk"], act: (page: Page) => { hand: Hand; save: () => Promise<void> }) => {
