@@ -247,7 +247,7 @@ impl Caption {
     pub fn written(&self, language: Language) -> &str {
         match (language, &self.german) {
             (Language::German, Some(german)) => german,
-            _ => &self.english,
+            (Language::English | Language::German, _) => &self.english,
         }
     }
 

@@ -38,8 +38,9 @@ impl Language {
     #[must_use]
     pub fn number(self, number: &dyn Display) -> String {
         let number = number.to_string();
-        if self == Self::English {
-            return number;
+        match self {
+            Self::English => return number,
+            Self::German => {}
         }
         let whole = number.len()
             - number

@@ -123,10 +123,13 @@ impl App {
             Command::TableView => self
                 .preferences
                 .update(preferences::Msg::Table(!self.preferences.table)),
-            Command::Language if language() == Language::English => {
-                return Request::Language(Language::German).into();
+            Command::Language => {
+                let next = match language() {
+                    Language::English => Language::German,
+                    Language::German => Language::English,
+                };
+                return Request::Language(next).into();
             }
-            Command::Language => return Request::Language(Language::English).into(),
             Command::Slides => return present::toggle(lab, layout),
             Command::UpdatePage => menu::update_page(),
             Command::Lab => return self.press(Press::Lab),

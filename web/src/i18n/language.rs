@@ -21,7 +21,11 @@ pub fn language() -> Language {
 
 /// Changes the current language.
 pub fn set_language(language: Language) {
-    CURRENT_LANGUAGE.store(language as u8, Ordering::Relaxed);
+    let number = match language {
+        Language::English => 0,
+        Language::German => 1,
+    };
+    CURRENT_LANGUAGE.store(number, Ordering::Relaxed);
 }
 
 /// A text in English and German.

@@ -36,7 +36,7 @@ pub fn with_unit(number: f64, unit: &str) -> String {
     let number = number.to_string().replace('.', &language().point().to_string());
     match (language(), unit) {
         (Language::English, "%") => format!("{number}%"),
-        _ => format!("{number}\u{a0}{unit}"),
+        (Language::English | Language::German, _) => format!("{number}\u{a0}{unit}"),
     }
 }
 

@@ -41,8 +41,9 @@ fn shortened(text: &str) -> String {
 /// Describes an answer of the state machine: `x = 5`.
 #[must_use]
 pub fn answer(answer: &Answer, language: Language) -> String {
-    if language == Language::English {
-        return answer.to_string();
+    match language {
+        Language::English => return answer.to_string(),
+        Language::German => {}
     }
     match answer {
         // This text is the same in every language.

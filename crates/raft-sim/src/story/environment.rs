@@ -275,9 +275,10 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
 /// Describes the problem with the saved data of a node that cannot start. The English text comes from the
 /// core.
 fn describe_recover_error(language: Language, why: &RecoverError) -> String {
-    if language == Language::English {
+    match language {
         // The text after the colon is advice for developers who implement their own storage.
-        return why.to_string().split(':').next().unwrap_or_default().to_owned();
+        Language::English => return why.to_string().split(':').next().unwrap_or_default().to_owned(),
+        Language::German => {}
     }
     let entry = |entry| super::entry(language, entry);
     match why {

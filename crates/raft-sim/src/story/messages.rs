@@ -62,7 +62,7 @@ fn message_name(language: Language, packet: &Packet) -> String {
 fn end(language: Language, end: Endpoint) -> String {
     match (language, end) {
         (Language::German, Endpoint::Client) => "der Client".into(),
-        _ => end.to_string(),
+        (Language::English | Language::German, _) => end.to_string(),
     }
 }
 
@@ -78,7 +78,7 @@ fn from(language: Language, end: Endpoint) -> String {
 fn to(language: Language, end: Endpoint) -> String {
     match (language, end) {
         (Language::German, Endpoint::Client) => "den Client".into(),
-        _ => end.to_string(),
+        (Language::English | Language::German, _) => end.to_string(),
     }
 }
 
@@ -91,8 +91,9 @@ pub fn route(language: Language, name: MessageId) -> String {
 
 /// Returns the full name of a message: "message 7 from A to C".
 pub(super) fn message(language: Language, name: MessageId) -> String {
-    if language == Language::English {
-        return name.to_string();
+    match language {
+        Language::English => return name.to_string(),
+        Language::German => {}
     }
     let count = name.count & !MessageId::INJECTED;
     let what = match name.count & MessageId::INJECTED {

@@ -274,8 +274,9 @@ fn unanswered(
 /// Names what is missing in a cluster that makes no progress, such as a leader. The English text comes from
 /// `MissingProgress`.
 fn missing_progress(language: Language, lacks: MissingProgress) -> String {
-    if language == Language::English {
-        return lacks.to_string();
+    match language {
+        Language::English => return lacks.to_string(),
+        Language::German => {}
     }
     match lacks {
         MissingProgress::Leader => "ein Leader".into(),
