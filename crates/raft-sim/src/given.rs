@@ -21,8 +21,8 @@ mod table;
 mod votes;
 
 pub use error::TableError;
-pub use proof::{play_election, play_loss};
-pub use safety::last_safe;
+pub use proof::{abandon_proof, play_election, play_loss};
+pub use safety::{last_safe, safe_terms};
 pub use table::{Row, Table};
 pub use votes::{Candidate, candidates};
 

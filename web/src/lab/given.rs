@@ -9,7 +9,7 @@ use crate::lab::history::branches::BranchId;
 use crate::lab::story::caption::Caption;
 use crate::ui::format::decoded;
 use raft_sim::given::{self, Candidate, Table, TableError};
-use raft_sim::{Action, Index, Instant, LogId, NodeId, NodeSetting, Observed, Run, Settings, Stamp, Term};
+use raft_sim::{Action, Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -246,27 +246,13 @@ fn answer(lab: &mut Lab, question: Question) {
     let mut answers = asked(lab).map(|asked| asked.answers.clone()).unwrap_or_default();
     match question {
         Question::Winners => answers.candidates = Some(given::candidates(&table)),
-        Question::Safe => answers.safe = Some(safe_terms(&table)),
+        Question::Safe => answers.safe = Some(given::safe_terms(&table).to_vec()),
     }
     lab.given.asked = Some(Asked {
         table,
         answers,
         latest: question,
     });
-}
-
-fn safe_terms(table: &Table) -> Vec<Term> {
-    let index = given::last_safe(table);
-    let mut prefixes = table
-        .rows()
-        .iter()
-        .filter_map(|row| row.terms.get(..usize::try_from(index.0).ok()?));
-    let safe = prefixes.find(|terms| {
-        terms
-            .last()
-            .is_some_and(|&term| table.is_safe(LogId { term, index }))
-    });
-    safe.unwrap_or_default().to_vec()
 }
 
 /// Plays a proof as a branch of the table. Does nothing for a stopped node or a safe entry.
@@ -293,29 +279,10 @@ pub fn prove(lab: &mut Lab, proof: Proof) {
     lab.play(true);
 }
 
-/// Must be called after the user has acted. A proof suspends timers and slows its leaders, and the actions that would
-/// have undone that are gone now.
-pub(super) fn end_staging(lab: &mut Lab) {
-    let is_suspended = |node: &NodeId| {
-        origin(lab).is_some() && lab.cluster().timing_of(*node).election_timeout_max == Settings::ELECTION_MAX
-    };
-    let nodes: Vec<_> = lab.cluster().node_ids().filter(is_suspended).collect();
-    let (timing, limits) = (lab.cluster().settings().timing(), lab.cluster().settings().limits);
-    let run = &mut lab.history.run;
-    for node in nodes {
-        drop(run.act(Action::SetTiming { node, timing }));
-        if run
-            .cluster()
-            .core(node)
-            .is_none_or(|core| core.config().append_bytes_max != limits.append_bytes)
-        {
-            for (setting, value) in [
-                (NodeSetting::AppendBytesMax, limits.append_bytes),
-                (NodeSetting::InflightMessagesMax, limits.inflight_messages.into()),
-            ] {
-                drop(run.act(Action::Configure { node, setting, value }));
-            }
-        }
+/// Must be called after the user has acted, which drops the rest of a proof.
+pub(super) fn abandon_proof(lab: &mut Lab) {
+    if origin(lab).is_some() {
+        given::abandon_proof(&mut lab.history.run);
     }
 }
 

@@ -7,6 +7,7 @@ use raft::{Index, LogId, NodeId};
 
 /// Far more than it takes to repair ten logs entry by entry.
 const EVENTS_PER_WAIT_MAX: usize = 20_000;
+const APPEND_LIMITS: [NodeSetting; 2] = [NodeSetting::AppendBytesMax, NodeSetting::InflightMessagesMax];
 
 /// Continues [`Table::start`] with an election of `node`, until it has lost, or has repaired the log of every
 /// running node. Returns `None` unless the node is running.
@@ -52,6 +53,30 @@ pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
         set_timing(&mut run, usual)?;
     }
     Some(run)
+}
+
+/// Restores the timers and limits that [`play_loss`] has changed, for a run that leaves the proof before its end.
+pub fn abandon_proof(run: &mut Run) {
+    let cluster = run.cluster();
+    let is_suspended =
+        |node: &NodeId| cluster.timing_of(*node).election_timeout_max == Settings::ELECTION_MAX;
+    let nodes: Vec<_> = cluster.node_ids().filter(is_suspended).collect();
+    let (timing, limits) = (cluster.settings().timing(), cluster.settings().limits);
+    for node in nodes {
+        drop(run.act(Action::SetTiming { node, timing }));
+        let core = run.cluster().core(node);
+        if core.is_none_or(|core| core.config().append_bytes_max != limits.append_bytes) {
+            restore_limits(run, node);
+        }
+    }
+}
+
+fn restore_limits(run: &mut Run, node: NodeId) -> Option<()> {
+    for setting in APPEND_LIMITS {
+        let value = setting.get(&run.cluster().settings().config(node, 0));
+        run.act(Action::Configure { node, setting, value }).ok()?;
+    }
+    Some(())
 }
 
 fn entry_at(cluster: &Cluster, node: NodeId, index: Index) -> Option<LogId> {
@@ -116,8 +141,7 @@ fn repair(run: &mut Run, leader: NodeId) -> Option<()> {
 fn play_round(run: &mut Run, round: &Round, nodes: &[NodeId]) -> Option<()> {
     let node = nodes[round.leader];
     // One entry at a time, so that the leader can fail between two of them.
-    let limits = [NodeSetting::AppendBytesMax, NodeSetting::InflightMessagesMax];
-    for setting in limits {
+    for setting in APPEND_LIMITS {
         run.act(Action::Configure {
             node,
             setting,
@@ -158,10 +182,7 @@ fn play_round(run: &mut Run, round: &Round, nodes: &[NodeId]) -> Option<()> {
             .now()
             .plus(run.cluster().settings().heartbeat_interval),
     );
-    for setting in limits {
-        let value = setting.get(&run.cluster().settings().config(node, 0));
-        run.act(Action::Configure { node, setting, value }).ok()?;
-    }
+    restore_limits(run, node)?;
     run.act(Action::MendAll).ok()?;
     run.act(Action::Restart { node }).ok().map(drop)
 }

@@ -26,10 +26,12 @@ pub(super) struct Round {
 /// entries of the most up-to-date log are safe. No other entry is: see [`Table::is_safe`].
 #[must_use]
 pub fn last_safe(table: &Table) -> Index {
-    Index(safe_entries(table).len() as u64)
+    Index(safe_terms(table).len() as u64)
 }
 
-fn safe_entries(table: &Table) -> &[Term] {
+/// Returns the terms of the safe entries, from index 1.
+#[must_use]
+pub fn safe_terms(table: &Table) -> &[Term] {
     let rows = table.rows().iter().enumerate();
     let leaders = rows.filter(|(node, _)| rounds_before(table, *node).is_some());
     let logs = leaders.map(|(_, row)| &row.terms[..]);
@@ -41,7 +43,7 @@ impl Table {
     #[must_use]
     pub fn is_safe(&self, entry: raft::LogId) -> bool {
         (1..)
-            .zip(safe_entries(self))
+            .zip(safe_terms(self))
             .any(|(index, term)| (Index(index), *term) == (entry.index, entry.term))
     }
 }

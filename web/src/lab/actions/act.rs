@@ -34,7 +34,7 @@ impl Lab {
                     .credit_user(self.history.run.cluster().journal().get(event));
                 self.narration.notice = None;
                 self.fork(before, at);
-                given::end_staging(self);
+                given::abandon_proof(self);
                 self.check_lesson_progress();
                 challenge::note_move(self, place);
                 true
