@@ -42,7 +42,7 @@ pub struct Options {
     /// [`RequestError::Busy`](crate::RequestError::Busy).
     pub requests_max: usize,
     /// The size of the tape in bytes: see [`Node::tape`](crate::Node::tape). 0 means no tape. The tape needs
-    /// up to about twice as much memory as this setting. A node with a tape keeps at most 16 MiB of applied
+    /// up to three times as much memory as this setting. A node with a tape keeps at most 16 MiB of applied
     /// entries in memory.
     pub tape_bytes: usize,
     /// A member that is silent for this long is reported as unreachable: see [`Node::events`](crate::Node::events).

@@ -54,7 +54,7 @@ pub(crate) struct Config {
     /// writes. Without it, the amount grows with the store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) snapshot_mib: Option<NonZeroU32>,
-    /// The size of each node's tape, which the live page and incidents need. The node uses up to twice as
+    /// The size of each node's tape, which the live page and incidents need. The node uses up to three times as
     /// much memory for it. 0 means no tape.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) tape_mib: Option<usize>,

@@ -8,7 +8,7 @@ use crate::features::request::Request;
 use raft_tape::Trace;
 use std::rc::Rc;
 
-/// Returns the request that shows a trace file. Not inlined, so that the page loads this code only when it is used.
+/// Returns the request that shows a trace file.
 ///
 /// # Errors
 /// The file is damaged, or from a later version.
