@@ -27,7 +27,7 @@ async function look(lab: Lab, name: string): Promise<void> {
 
 /** Shows the details of a node. On a phone, first closes the sheet that covers the nodes. */
 async function inspect(lab: Lab, node: string): Promise<void> {
-  const close = lab.page.locator('[data-command="close-sheet"]:visible');
+  const close = lab.page.locator('[data-sheet] [data-command="close-panel"]:visible');
   if ((await close.count()) > 0) await close.click();
   await lab.inspect(node);
   await expect(lab.page.locator('[data-group="raft"]')).toBeVisible();
