@@ -193,7 +193,7 @@ impl CellSvg {
         let lines = if has_term { 2.0 } else { 1.0 };
         let font = (rect.width() / 2.6).min(rect.height() / lines * 0.8).min(11.5);
         let offset = if has_term {
-            (rect.height() * 0.23).min(8.5)
+            (rect.height() * 0.25).min(8.5)
         } else {
             0.0
         };

@@ -101,6 +101,14 @@ impl Plan {
             };
             positions = nodes.iter().map(position_of).collect();
         }
+        // In a flat ring, the link from the top node to the next would cross the corner of its label.
+        if let [top, next, ..] = &mut positions[..]
+            && top.side == Side::Right
+        {
+            let part = (top.label.left - top.centre.x) / (next.centre.x - top.centre.x).max(1.0);
+            let overlap = top.label.bottom - top.centre.towards(next.centre, part).y;
+            top.label = top.label.moved(Point::new(0.0, -overlap.max(0.0)));
+        }
         positions
     }
 
