@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { Cluster, STEADY, STEADY_AT } from "./cluster.ts";
 import { download } from "./download.ts";
-import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, test, tripleClick } from "./lab.ts";
+import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, tap, test, tripleClick } from "./lab.ts";
 import { COMMANDS, KeyboardUser, MouseUser, shortcut, type User } from "./user.ts";
 import { defineSettled, settle } from "./waits.ts";
 
@@ -1251,7 +1251,7 @@ test.describe("on a phone", () => {
     await page.goto("./?writing=1&speed=1/10");
     await expect(page.locator('[data-log="A"] [data-index="3"]')).toBeAttached({ timeout: 20_000 });
     await expect(lab.command("keep-writing")).toBeChecked();
-    await page.locator(".keep-writing").tap();
+    await tap(page, page.locator(".keep-writing"));
     await expect(lab.command("keep-writing")).not.toBeChecked();
     expect((await new Cluster(lab).recording()).actions).toHaveLength(2);
   });

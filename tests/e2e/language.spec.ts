@@ -46,6 +46,9 @@ test.describe("the browser's language", () => {
   test("is used unless the address names another", async ({ page }) => {
     await page.goto("./");
     await expect(page.locator("html")).toHaveAttribute("lang", "de");
+    // Leaving earlier would cancel the download of the program or the fonts, which is reported as an error.
+    await expect(page.locator("[data-node]")).toHaveCount(5);
+    await page.evaluate(async () => void (await document.fonts.ready));
     await page.goto("./?lang=en");
     await expect(page.locator("html")).toHaveAttribute("lang", "en");
   });

@@ -1,5 +1,5 @@
 // Keyboard access to the menu and the command palette.
-import { expect, test, type Lab } from "./lab.ts";
+import { expect, test, travel, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const focused = (lab: Lab) =>
@@ -106,7 +106,7 @@ test("palette opens a chapter, a card and a challenge on a first visit, and Back
     await expect(page.locator("[data-dialog]")).toHaveCount(0);
     const lesson = page.locator('[data-tour="figure-8"], [data-challenge="figure-8"]');
     await expect(lesson.first()).toBeVisible();
-    await page.goBack();
+    await travel(page, "back");
     await expect(lesson).toHaveCount(0);
   }
 });

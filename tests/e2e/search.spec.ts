@@ -82,7 +82,8 @@ test("a cancelled search stops within a second", longAlone, async ({ lab, page }
   await expect.poll(() => tried(lab), { timeout: 20_000 }).toBeGreaterThan(2);
   const asked = Date.now();
   await lab.command("find-cancel").click();
-  await expect.poll(() => page.workers().length).toBe(0);
+  // The default intervals grow to half a second, which would count as well.
+  await expect.poll(() => page.workers().length, { intervals: [20] }).toBe(0);
   expect(Date.now() - asked, "milliseconds until the worker stopped").toBeLessThan(1_000);
 });
 
