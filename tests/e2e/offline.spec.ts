@@ -77,6 +77,14 @@ async function serve(later: Read, { first = read as Read, laterStatus = 200 } = 
 /** Makes the browser check for a new version immediately. */
 const update = (page: Page) => page.evaluate(async () => void (await (await navigator.serviceWorker.getRegistration())?.update()));
 
+/** Stops the service workers. A new one may wait for the old one to stop, and Chromium stops no idle worker that a debugger watches. */
+async function stopWorkers(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  await session.send("ServiceWorker.enable");
+  await session.send("ServiceWorker.stopAllWorkers");
+  await session.detach();
+}
+
 /** Opens the page on that server, waits until it is cached, and pauses it, because Chromium fetches new versions only when idle. */
 async function keep(lab: Lab, url: string): Promise<void> {
   // The simulation does not run in a background tab.
@@ -140,7 +148,7 @@ const served: Read = async (name) =>
 for (const [what, options, later] of [
   ["another project", {}, anotherProject],
   ["another project that answers every request with its page", longAlone, async () => project],
-  // Chromium sometimes takes minutes to look for the new service worker that only this one needs.
+  // Only this one needs a new service worker.
   ["the page that `cargo xtask run` serves", { tag: "@measure" }, served],
 ] as [string, { tag?: string | string[] }, Read][])
   test(`a cached page is replaced by ${what}`, options, async ({ lab, page, context, complaints }) => {
@@ -156,7 +164,10 @@ for (const [what, options, later] of [
     // The page may reload before the first call returns.
     await expect(async () => {
       // The old worker notices the other two by itself, and a check at the same moment could keep it.
-      if (later === served) await update(page).catch(() => undefined);
+      if (later === served) {
+        await stopWorkers(page);
+        await update(page).catch(() => undefined);
+      }
       await expect(page).toHaveTitle("Another project", { timeout: 5_000 });
     }).toPass({ timeout: 240_000 });
     // A second reload may interrupt a look.
