@@ -65,19 +65,49 @@ pub(crate) struct Program {
 impl Program {
     /// Finds a program, and names its module by its digest. Trunk has named it before wasm-opt changed it.
     pub(crate) fn find(directory: &Path, name: &str) -> Result<Self> {
-        let suffix = "_bg.wasm";
-        let mut found = list(directory)?;
-        found.retain(|path| name_of(path).starts_with(name) && name_of(path).ends_with(suffix));
-        let [wasm] = &found[..] else {
-            bail!(
-                "{} must contain one file {name}*{suffix}, but has {}. `<link data-trunk rel=\"rust\">` in index.html says what Trunk builds",
-                directory.display(),
-                found.len()
-            );
-        };
-        let glue = wasm.with_file_name(name_of(wasm).replace(suffix, ".js"));
-        let (mut wasm, glue) = (File::read(wasm.clone())?, File::read(glue)?);
-        wasm.rename(&format!("{name}-{}{suffix}", short_digest(&wasm.bytes)))?;
+        let mut wasm = File::read(only_file(directory, name, ".wasm")?)?;
+        let glue = File::read(only_file(directory, name, ".js")?)?;
+        wasm.rename(&format!("{name}-{}_bg.wasm", short_digest(&wasm.bytes)))?;
         Ok(Self { wasm, glue })
+    }
+}
+
+/// What Trunk puts between a program's name and the extension differs from version to version.
+fn only_file(directory: &Path, name: &str, extension: &str) -> Result<PathBuf> {
+    let mut found = list(directory)?;
+    found.retain(|path| name_of(path).starts_with(name) && name_of(path).ends_with(extension));
+    let [path] = &found[..] else {
+        bail!(
+            "{} must contain one file {name}*{extension}, but has {}. `<link data-trunk rel=\"rust\">` in index.html says what Trunk builds",
+            directory.display(),
+            found.len()
+        );
+    };
+    Ok(path.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn program_is_found_however_trunk_hashes_its_files() -> Result<()> {
+        let directory = std::env::temp_dir().join(format!("raftarium-program-{}", std::process::id()));
+        // Without hashes, as Trunk 0.21 names them, and as 0.22 does.
+        for (module, glue) in [
+            ("_bg.wasm", ".js"),
+            ("-1a_bg.wasm", "-1a.js"),
+            ("-1a_bg.wasm", "-2b.js"),
+        ] {
+            fs::create_dir_all(&directory)?;
+            write(&directory.join(format!("{PAGE_PROGRAM}{module}")), "module")?;
+            write(&directory.join(format!("{PAGE_PROGRAM}{glue}")), "glue")?;
+            write(&directory.join(format!("{FINDER_PROGRAM}.js")), "other")?;
+            let program = Program::find(&directory, PAGE_PROGRAM);
+            fs::remove_dir_all(&directory)?;
+            let Program { wasm, glue } = program?;
+            assert_eq!((wasm.bytes, glue.bytes), (b"module".to_vec(), b"glue".to_vec()));
+        }
+        Ok(())
     }
 }
