@@ -50,10 +50,21 @@ jobs:
     container: ${{ matrix.container }}
     env:
       TARGET: ${{ matrix.target }}
+      # Otherwise the binary needs vcruntime140.dll, which is not part of Windows.
+      CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target "$TARGET"
-      - run: cargo build --profile release-lto --locked --package raftarium --target "$TARGET"
+      - name: Build
+        # In a container, git refuses the checkout, which belongs to another user. `raftarium merge` compares
+        # commits, so all binaries need the twelve digits that build.rs would get from git.
+        run: |
+          export RAFTARIUM_COMMIT="${GITHUB_SHA:0:12}"
+          cargo build --profile release-lto --locked --package raftarium --target "$TARGET"
+      - name: The binary knows its commit
+        if: runner.os == 'Linux'
+        run: |
+          "target/$TARGET/release-lto/raftarium" --version | grep "commit ${GITHUB_SHA:0:12}"
       - name: Pack
         run: |
           name="raftarium-$GITHUB_REF_NAME-$TARGET"
