@@ -3,6 +3,9 @@
 //! The commit comes from the environment variable `RAFTARIUM_COMMIT`, or else from git. The page comes from
 //! the directory in `RAFTARIUM_PAGE_FILES`, or else from `page.bin`, which `cargo xtask page-archive` writes.
 
+#[path = "src/page/directory.rs"]
+mod page_directory;
+
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use std::env;
 use std::fmt::Write;
@@ -53,7 +56,7 @@ fn git(arguments: &[&str]) -> Option<String> {
 
 /// Compresses the files of the page, and writes a list of them as Rust code for `page/files.rs`.
 fn store_page() -> io::Result<()> {
-    println!("cargo::rerun-if-env-changed=RAFTARIUM_PAGE_FILES");
+    println!("cargo::rerun-if-env-changed={}", page_directory::VARIABLE);
     let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default());
     let compressed = out.join("page");
     fs::create_dir_all(&compressed)?;
@@ -80,10 +83,9 @@ fn store_page() -> io::Result<()> {
 
 /// Returns the names and contents of the page's files.
 fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
-    if let Some(directory) = env::var_os("RAFTARIUM_PAGE_FILES").filter(|directory| !directory.is_empty()) {
-        let directory = Path::new(&directory);
+    if let Some(directory) = page_directory::from_environment() {
         println!("cargo::rerun-if-changed={}", directory.display());
-        return files_in_directory(directory, "");
+        return page_directory::read(&directory);
     }
     println!("cargo::rerun-if-changed=page.bin");
     let files = fs::read("page.bin")
@@ -93,34 +95,6 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
         io::Error::other("page.bin is missing or damaged: delete it and run `cargo xtask page-archive`")
     })?;
     files.retain(|(name, _)| name != ".sources");
-    Ok(files)
-}
-
-/// Files of the published site that the page itself does not use.
-const PUBLISHED_ONLY_FILES: [&str; 3] = [".raftarium-site", "SHA256SUMS", "changes.html"];
-
-/// Returns the files of the page and the element, with `prefix` before each name.
-fn files_in_directory(directory: &Path, prefix: &str) -> io::Result<Vec<(String, Vec<u8>)>> {
-    let mut files = Vec::new();
-    let missing = |error| {
-        io::Error::other(format!(
-            "cannot read the page in {}: {error}",
-            directory.display()
-        ))
-    };
-    for entry in fs::read_dir(directory).map_err(missing)? {
-        let path = entry?.path();
-        let name = prefix.to_owned() + &path.file_name().unwrap_or_default().to_string_lossy();
-        if path.is_dir() {
-            // The files of other directories belong to other pages.
-            if Path::new(&name).starts_with("element") {
-                files.extend(files_in_directory(&path, &format!("{name}/"))?);
-            }
-        } else if !PUBLISHED_ONLY_FILES.contains(&&name[..]) {
-            files.push((name, fs::read(&path)?));
-        }
-    }
-    files.sort();
     Ok(files)
 }
 

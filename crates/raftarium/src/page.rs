@@ -1,5 +1,7 @@
 //! The address of the Raftarium page, which links point to.
 
+#[cfg(debug_assertions)]
+mod directory;
 pub(crate) mod files;
 
 use crate::error::Error;

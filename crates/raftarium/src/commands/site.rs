@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::format::group_digits;
 use crate::output::terminal::{self, say};
-use crate::page::files::{self, FILES};
+use crate::page::files::{self, PageFile};
 use crate::{CommonOptions, Outcome};
 use base64ct::{Base64, Encoding};
 use ring::digest::{SHA256, digest};
@@ -45,17 +45,17 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
-    files::check_present()?;
+    let page = files::all()?;
     match (&args.directory, &args.single_file) {
-        (Some(path), _) => write_directory(path, common)?,
-        (_, Some(path)) => write_single_file(path, common, stop)?,
+        (Some(path), _) => write_directory(page, path, common)?,
+        (_, Some(path)) => write_single_file(page, path, common, stop)?,
         (None, None) => unreachable!("clap requires one of them"),
     }
     Ok(Outcome::Success)
 }
 
-fn write_directory(path: &Path, common: &CommonOptions) -> Result<(), Error> {
-    let files: directory::Files = FILES.iter().map(|file| (file.name, file.content())).collect();
+fn write_directory(page: &[PageFile], path: &Path, common: &CommonOptions) -> Result<(), Error> {
+    let files: directory::Files = page.iter().map(|file| (file.name, file.content())).collect();
     directory::write(path, &files)?;
     let path = path.to_string_lossy();
     if common.json {
@@ -70,8 +70,13 @@ fn write_directory(path: &Path, common: &CommonOptions) -> Result<(), Error> {
     Ok(())
 }
 
-fn write_single_file(path: &Path, common: &CommonOptions, stop: &Stop) -> Result<(), Error> {
-    let bytes = single_file::write(path, &inline::page(FILES)?, common, stop)?;
+fn write_single_file(
+    page: &[PageFile],
+    path: &Path,
+    common: &CommonOptions,
+    stop: &Stop,
+) -> Result<(), Error> {
+    let bytes = single_file::write(path, &inline::page(page)?, common, stop)?;
     let path = path.to_string_lossy();
     if common.json {
         let limits = SINGLE_FILE_LIMITS;

@@ -1,17 +1,21 @@
 //! Answers requests for the files of the page.
 
-use crate::page::files::{FILES, PAGE_MISSING, content_type};
+use crate::page::files::{self, content_type};
 use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 
 pub(super) async fn serve(uri: Uri, headers: HeaderMap) -> Response {
+    let files = match files::all() {
+        Ok(files) => files,
+        Err(error) if uri.path() == "/" => return error.to_string().into_response(),
+        Err(_) => &[],
+    };
     let name = match uri.path() {
-        "/" if FILES.is_empty() => return PAGE_MISSING.into_response(),
         "/" => "index.html",
         path => path.trim_start_matches('/'),
     };
-    let Some(file) = FILES.iter().find(|file| file.name == name) else {
+    let Some(file) = files.iter().find(|file| file.name == name) else {
         return (StatusCode::NOT_FOUND, "There is no such file.\n").into_response();
     };
     let common = [
@@ -53,7 +57,7 @@ mod tests {
 
     #[test]
     fn every_page_file_has_content_and_a_known_type() {
-        for file in FILES {
+        for file in files::all().unwrap() {
             assert!(!file.content().is_empty(), "{}", file.name);
             assert_ne!(
                 content_type(file.name),

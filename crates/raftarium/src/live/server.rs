@@ -52,13 +52,13 @@ impl Server {
 
     /// Starts a server whose page shows an incident, a trace or a lesson with the content `file`.
     pub(crate) fn of_file(port: u16, file: Vec<u8>) -> Result<Self, Error> {
-        files::check_present()?;
+        files::all()?;
         Self::show(port, Content::File(file.into()))
     }
 
     /// Starts a server with only the page's files. It has no cluster to protect, so it needs no token.
     pub(crate) fn of_lab(port: u16) -> Result<Self, Error> {
-        files::check_present()?;
+        files::all()?;
         Self::serve(port, "", page())
     }
 

@@ -159,3 +159,27 @@ fn site_needs_exactly_one_destination() {
         assert_refused(&new_directory("site-usage"), arguments, "--single-file");
     }
 }
+
+#[cfg(debug_assertions)]
+#[test]
+fn debug_build_takes_the_page_from_the_directory_in_the_environment() {
+    let directory = new_directory("site-page-files");
+    let page = directory.join("page");
+    let run = || {
+        let mut command = command("site out --json");
+        command.current_dir(&directory).env("RAFTARIUM_PAGE_FILES", &page);
+        CommandOutput::from(command.output().unwrap())
+    };
+    let assert_error = |expected: &str| {
+        let ran = run();
+        assert!(ran.status == Some(2) && ran.err.contains(expected), "{}", ran.err);
+    };
+    assert_error("cannot read the page");
+    fs::create_dir(&page).unwrap();
+    assert_error("has no index.html");
+
+    fs::write(page.join("index.html"), "just built").unwrap();
+    fs::write(page.join("SHA256SUMS"), "").unwrap();
+    assert_eq!(run().json()["files"], serde_json::json!(["index.html"]));
+    assert_eq!(fs::read(directory.join("out/index.html")).unwrap(), b"just built");
+}
