@@ -8,7 +8,7 @@ mod tag;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::format::group_digits;
-use crate::output::terminal::{self, say};
+use crate::output::terminal::{self, note, say};
 use crate::page::files::{self, PageFile};
 use crate::{CommonOptions, Outcome};
 use base64ct::{Base64, Encoding};
@@ -55,6 +55,14 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
 }
 
 fn write_directory(page: &[PageFile], path: &Path, common: &CommonOptions) -> Result<(), Error> {
+    // Not an error, because this has always made a directory.
+    let name = path.to_string_lossy().to_lowercase();
+    if name.ends_with(".html") || name.ends_with(".htm") {
+        note(&format!(
+            "{} is used as a directory. For one HTML file, run `raftarium site --single-file FILE`",
+            path.display()
+        ));
+    }
     let files: directory::Files = page.iter().map(|file| (file.name, file.content())).collect();
     directory::write(path, &files)?;
     let path = path.to_string_lossy();

@@ -183,3 +183,16 @@ fn debug_build_takes_the_page_from_the_directory_in_the_environment() {
     assert_eq!(run().json()["files"], serde_json::json!(["index.html"]));
     assert_eq!(fs::read(directory.join("out/index.html")).unwrap(), b"just built");
 }
+
+#[test]
+fn directory_named_like_an_html_file_is_written_with_a_hint() {
+    let directory = new_directory("site-html-name");
+    let ran = site(&directory, "new.html --json", 0);
+    assert!(ran.err.contains("--single-file"), "{}", ran.err);
+    assert_eq!(ran.json()["directory"], "new.html");
+    assert!(directory.join("new.html/index.html").is_file());
+    assert_eq!(site(&directory, "new.html/", 0).err, "");
+
+    fs::write(directory.join("old.HTM"), "mine").unwrap();
+    assert_refused(&directory, "old.HTM", "--single-file");
+}
