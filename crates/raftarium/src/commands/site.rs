@@ -23,11 +23,13 @@ Examples:
   Write one file that works without a server or a network:
     raftarium site --single-file raftarium.html
 
+On a course platform such as Canvas or Moodle, upload the single file. A directory may not start there.
+
 Run the command again to update its files. If that would overwrite any other file, or one that you have edited, it changes nothing.";
 
 const SINGLE_FILE_LIMITS: [&str; 4] = [
     "Links to runs and lessons work only for people who have the file at the same path. Send a saved run instead.",
-    "Websites cannot show it in a frame, and it has no element <raft-cluster>. `raftarium site DIR` has both.",
+    "It has no element <raft-cluster>. `raftarium site DIR` has it.",
     "It cannot show a running cluster of real nodes. `raftarium watch` does.",
     "It does not update itself. Run this command again with a newer raftarium.",
 ];
@@ -92,7 +94,10 @@ fn write_single_file(
         return Ok(());
     }
     let size = group_digits(bytes as u64 / 1024);
-    say!("The page is in {path} ({size} KB). A browser opens it without a server or a network. Its limits:");
+    say!("The page is in {path} ({size} KB). A browser opens it without a server or a network.");
+    say!(
+        "You can also upload it to a website, or to a course platform such as Canvas or Moodle. Its limits:"
+    );
     for limit in SINGLE_FILE_LIMITS {
         say!("- {limit}");
     }

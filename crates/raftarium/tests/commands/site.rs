@@ -196,3 +196,15 @@ fn directory_named_like_an_html_file_is_written_with_a_hint() {
     fs::write(directory.join("old.HTM"), "mine").unwrap();
     assert_refused(&directory, "old.HTM", "--single-file");
 }
+
+#[test]
+fn single_file_is_recommended_for_course_platforms() {
+    let directory = new_directory("site-platforms");
+    for arguments in ["--help", "--single-file raft.html"] {
+        let out = site(&directory, arguments, 0).out;
+        assert!(
+            out.contains("Moodle") && !out.contains("cannot show it in a frame"),
+            "{out}"
+        );
+    }
+}
