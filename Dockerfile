@@ -9,10 +9,12 @@ COPY . .
 # Shown by `raftarium --version`.
 ARG RAFTARIUM_COMMIT
 RUN cargo build --profile release-lto --locked --package raftarium
+RUN cargo run --locked --package page-build -- licences binary .
 
 # The Kubernetes example needs `sh` in the image.
 FROM debian:bookworm-slim
 COPY --from=build /src/target/release-lto/raftarium /usr/local/bin/raftarium
+COPY --from=build /src/raftarium-licenses.txt /usr/local/share/doc/raftarium/
 RUN useradd --uid 10001 --user-group --no-create-home --no-log-init raftarium \
     && install --directory --owner raftarium --group raftarium /data
 USER 10001:10001

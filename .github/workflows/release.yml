@@ -70,6 +70,7 @@ jobs:
           name="raftarium-$GITHUB_REF_NAME-$TARGET"
           mkdir "$name" archives
           cp README.md CHANGELOG.md LICENSE-* "$name"
+          cargo run --locked --package page-build -- licences binary "$name" "$TARGET"
           if [ "$RUNNER_OS" = Windows ]; then
             cp "target/$TARGET/release-lto/raftarium.exe" "$name"
             7z a "archives/$name.zip" "$name"

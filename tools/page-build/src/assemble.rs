@@ -12,11 +12,14 @@ use anyhow::{Context, Result};
 
 use crate::digest::short_digest;
 use crate::files::{read_text, write};
+use crate::licences::{self, LICENCES_FILE, Product};
 use crate::program::{FINDER_PROGRAM, File, PAGE_PROGRAM, Program};
 use crate::{offline, styles, texts};
 
-/// The picture that other sites show for a link to the page. The page itself never loads it.
-pub(crate) const PREVIEW_FILE: &str = "preview.png";
+/// The picture that other sites show for a link to the page.
+const PREVIEW_FILE: &str = "preview.png";
+/// Published with the page, but never loaded by it.
+pub(crate) const UNLOADED_FILES: [&str; 2] = [PREVIEW_FILE, LICENCES_FILE];
 
 const BOOT_SCRIPT: &str = include_str!("boot.js");
 const WORKER_SCRIPT: &str = include_str!("worker.js");
@@ -25,6 +28,8 @@ const WORKER_SCRIPT: &str = include_str!("worker.js");
 pub(crate) struct Options<'a> {
     /// True if browsers store the page for offline use.
     pub(crate) offline: bool,
+    /// True if the page gets licence notices, which take about a second.
+    pub(crate) licences: bool,
     /// The address at which the page will be published, with a trailing slash.
     pub(crate) address: Option<&'a str>,
 }
@@ -48,6 +53,9 @@ pub(crate) fn assemble(to: &Path, options: &Options) -> Result<()> {
         None => html,
     };
     write(&index, with_preloads(&styles::join(to, &html)?))?;
+    if options.licences {
+        licences::write(Product::Page, to)?;
+    }
     offline::write_worker(to, options.offline)
 }
 
@@ -190,6 +198,7 @@ mod tests {
         let to = trunk_output("places");
         let options = Options {
             offline: true,
+            licences: false,
             address: Some("https://example.org/a/"),
         };
         assemble(&to, &options).unwrap();
@@ -206,6 +215,26 @@ mod tests {
             html.contains("content=https://example.org/a/preview.png"),
             "{html}"
         );
+        fs::remove_dir_all(to).unwrap();
+    }
+
+    #[test]
+    fn published_page_has_licence_notices_that_it_neither_loads_nor_stores() {
+        let to = trunk_output("licences");
+        let options = Options {
+            offline: true,
+            licences: true,
+            address: None,
+        };
+        assemble(&to, &options).unwrap();
+        assert!(to.join(LICENCES_FILE).is_file());
+        for file in list(&to).unwrap() {
+            assert!(
+                !read_text(&file).unwrap().contains(LICENCES_FILE),
+                "{}",
+                file.display()
+            );
+        }
         fs::remove_dir_all(to).unwrap();
     }
 

@@ -3,6 +3,7 @@
 mod assemble;
 mod digest;
 mod files;
+mod licences;
 mod offline;
 mod program;
 mod publish;
@@ -16,13 +17,18 @@ use std::process::ExitCode;
 
 use anyhow::{Result, bail};
 
+use licences::Product;
+
 const USAGE: &str = "usage:
   page-build trunk-hook
       assemble the page in Trunk's staging directory
   page-build sizes DIR
       print the sizes of the page's files, and fail if it is too large
   page-build publish DIR
-      add a page with the changes for users, and the checksums of all files";
+      add a page with the changes for users, and the checksums of all files
+  page-build licences element DIR
+  page-build licences binary DIR [TARGET]
+      add the licence notices of the element, or of `raftarium` for a target (by default this machine's)";
 
 fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
@@ -40,6 +46,11 @@ fn run(words: &[String]) -> Result<()> {
         ["trunk-hook"] => trunk_hook::run(),
         ["publish", directory] => publish::publish(Path::new(directory)),
         ["sizes", directory] => sizes::check(Path::new(directory)),
+        ["licences", "element", directory] => licences::write(Product::Element, Path::new(directory)),
+        ["licences", "binary", directory, ref rest @ ..] if rest.len() < 2 => {
+            let target = rest.first().copied();
+            licences::write(Product::Binary { target }, Path::new(directory))
+        }
         _ => bail!("these arguments are invalid\n{USAGE}"),
     }
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use crate::assemble::{PREVIEW_FILE, without_comments};
+use crate::assemble::{UNLOADED_FILES, without_comments};
 use crate::digest::{integrity, short_digest};
 use crate::files::{list, name_of, read, read_text, write};
 
@@ -32,7 +32,7 @@ fn caching_worker(directory: &Path) -> Result<String> {
     let mut files = String::from("{");
     for file in list(directory)? {
         let name = match name_of(&file).as_str() {
-            WORKER_FILE | PREVIEW_FILE => continue,
+            name if name == WORKER_FILE || UNLOADED_FILES.contains(&name) => continue,
             "index.html" => String::new(),
             name => name.to_owned(),
         };

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::assemble::PREVIEW_FILE;
+use crate::assemble::UNLOADED_FILES;
 use crate::files::{list, name_of, read};
 
 /// Maximum size of all files of the page, compressed with gzip as most hosts do. It is slightly above the
@@ -15,7 +15,7 @@ const PAGE_KIB_MAX: usize = 1_570;
 /// Prints the sizes of the files in `directory`, and fails if their sum exceeds the limit.
 pub(crate) fn check(directory: &Path) -> Result<()> {
     let mut files = list(directory)?;
-    files.retain(|file| file.is_file() && name_of(file) != PREVIEW_FILE);
+    files.retain(|file| file.is_file() && !UNLOADED_FILES.contains(&name_of(file).as_str()));
     println!("{:44} {:>9} {:>9}", "file", "bytes", "gzip");
     let mut total = 0;
     for file in files {

@@ -31,9 +31,11 @@ pub(crate) fn run() -> Result<()> {
         write(&index, allow_reload_script(&html)?)?;
     }
     let address = env::var(ADDRESS_VARIABLE).ok();
+    let is_for_publishing = is_release && !is_served;
     let options = Options {
         // A service worker would keep showing the page as it was before an edit.
-        offline: is_release && !is_served,
+        offline: is_for_publishing,
+        licences: is_for_publishing,
         address: address.as_deref(),
     };
     assemble::assemble(&staging, &options)

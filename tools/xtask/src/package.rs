@@ -39,8 +39,7 @@ const WASM_OPT_ARGS: [&str; 10] = [
 ];
 
 pub(crate) fn build() -> Result<()> {
-    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM_TARGET} --profile page");
-    let tsc = prepare(&cargo.envs(page::without_local_paths()?), "page")?;
+    let tsc = prepare()?;
     sh().remove_path("package")?;
     tsc.arg("--rootDir")
         .arg(sources())
@@ -52,14 +51,9 @@ pub(crate) fn build() -> Result<()> {
     let module = "package/program/raftarium_bg.wasm";
     let wasm_opt = tools::find("wasm-opt").context("npm has not installed wasm-opt")?;
     cmd!("{wasm_opt} {WASM_OPT_ARGS...} {module} -o {module}").run()?;
+    page::page_build("licences").args(["element", "package"]).run()?;
     println!("The package is in package/. `npm pack` makes one file of it.");
     Ok(())
-}
-
-/// Returns the command that checks the types of the element's TypeScript, against a quick build of its Rust.
-pub(crate) fn type_check() -> Result<Cmd<'static>> {
-    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM_TARGET}");
-    Ok(prepare(&cargo, "debug")?.arg("--noEmit"))
 }
 
 /// Returns the directory of the TypeScript project.
@@ -67,15 +61,16 @@ fn sources() -> PathBuf {
     target().join("element")
 }
 
-/// Builds the element with `cargo`, whose output is in `profile_directory`, and writes the TypeScript project
-/// around it. Returns the TypeScript compiler for that project.
-fn prepare(cargo: &Cmd, profile_directory: &str) -> Result<Cmd<'static>> {
+/// Builds the element's Rust, and writes the TypeScript project around it. Returns the TypeScript compiler for that
+/// project.
+fn prepare() -> Result<Cmd<'static>> {
     tools::npm_packages()?;
     tools::target(WASM_TARGET)?;
     pinned::install(&[&pinned::WASM_BINDGEN])?;
-    cargo.run()?;
+    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM_TARGET} --profile page");
+    cargo.envs(page::without_local_paths()?).run()?;
 
-    let (sources, built) = (sources(), target().join(WASM_TARGET).join(profile_directory));
+    let (sources, built) = (sources(), target().join(WASM_TARGET).join("page"));
     sh().remove_path(&sources)?;
     cmd!("wasm-bindgen --target web --out-name raftarium --out-dir {sources}/program {built}/raftarium_element.wasm").run()?;
     copy("web/element/js", &sources)?;

@@ -208,3 +208,14 @@ fn single_file_is_recommended_for_course_platforms() {
         );
     }
 }
+
+#[test]
+fn directory_and_single_file_have_the_licence_notices() {
+    let directory = new_directory("site-licences");
+    site(&directory, ".", 0);
+    let read = |name| fs::read_to_string(directory.join(name)).expect(name);
+    let notices = read("raftarium-licenses.txt");
+    assert!(notices.contains("\nyew ") && notices.contains("SIL OPEN FONT LICENSE"));
+    assert!(read("element/raftarium-licenses.txt").contains("\nyew "));
+    assert!(site(&directory, "--single-file -", 0).out.contains(&notices));
+}

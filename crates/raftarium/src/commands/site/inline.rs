@@ -6,6 +6,9 @@ use crate::error::Error;
 use crate::page::files::{PageFile, content_type};
 use base64ct::{Base64, Encoding};
 
+/// `tools/page-build` writes this file, except in debug builds of the page.
+const LICENCES_FILE: &str = "raftarium-licenses.txt";
+
 pub(super) fn page(files: &[PageFile]) -> Result<String, Error> {
     let mut document = Document {
         files,
@@ -31,6 +34,7 @@ pub(super) fn page(files: &[PageFile]) -> Result<String, Error> {
     }
     document.html += rest;
     document.append_data();
+    document.append_licences();
     document.insert_policy()?;
     Ok(document.html + end)
 }
@@ -99,6 +103,14 @@ impl Document<'_> {
                     "<script type=\"application/octet-stream\" data-file=\"{name}\">{data}</script>"
                 );
             }
+        }
+    }
+
+    /// Appends the licence notices as a comment, which any text editor shows.
+    fn append_licences(&mut self) {
+        if let Ok(notices) = self.text(LICENCES_FILE) {
+            let notices = notices.replace("-->", "-- >").replace("--!>", "--! >");
+            self.html += &format!("\n<!--\n{notices}-->\n");
         }
     }
 
@@ -181,12 +193,22 @@ mod tests {
         "<meta content=\"script-src 'self'; connect-src 'self'\" http-equiv=Content-Security-Policy>";
 
     fn inlined(index: &str, script: &str) -> Result<String, Error> {
-        page(
-            &[("index.html", index), ("a.js", script)].map(|(name, text)| PageFile {
-                name,
-                compressed: miniz_oxide::deflate::compress_to_vec_zlib(text.as_bytes(), 1).leak(),
-            }),
-        )
+        page(&[file("index.html", index), file("a.js", script)])
+    }
+
+    fn file(name: &'static str, text: &str) -> PageFile {
+        let compressed = miniz_oxide::deflate::compress_to_vec_zlib(text.as_bytes(), 1).leak();
+        PageFile { name, compressed }
+    }
+
+    #[test]
+    fn licence_notices_become_a_comment_that_they_cannot_end() {
+        let html = page(&[
+            file("index.html", POLICY),
+            file(LICENCES_FILE, "a ---> b --!> c\n"),
+        ])
+        .unwrap();
+        assert!(html.ends_with("\n<!--\na --- > b --! > c\n-->\n"), "{html}");
     }
 
     #[test]
