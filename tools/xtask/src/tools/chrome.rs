@@ -112,6 +112,8 @@ fn driver_from(browser: &Path, sites: [&str; 2], bin: &Path) -> Result<PathBuf> 
 fn platform() -> Result<&'static str> {
     Ok(match (OS, ARCH) {
         ("linux", "x86_64") => "linux64",
+        // Since Chrome 153.
+        ("linux", "aarch64") => "linux-arm64",
         ("macos", "x86_64") => "mac-x64",
         ("macos", "aarch64") => "mac-arm64",
         _ => bail!("no download is known for {OS} on {ARCH}"),
@@ -131,7 +133,7 @@ fn download_driver(major: u32, [versions, archives]: [&str; 2], bin: &Path) -> R
     download::save(&address, "driver.zip")?;
     super::system::programs(&[("unzip", "unzip")])?;
     cmd!("unzip -q -j driver.zip").run()?;
-    Ok(sh().copy_file("chromedriver", sh().create_dir(bin)?)?)
+    download::install(Path::new("chromedriver"), bin)
 }
 
 #[cfg(all(test, unix))]
@@ -166,14 +168,14 @@ mod tests {
     }
 
     #[test]
-    #[cfg(any(target_os = "macos", target_arch = "x86_64"))]
     #[ignore = "needs curl, zip and unzip"]
     fn old_browser_gets_its_own_driver_or_an_error_that_names_it() -> Result<()> {
         let temporary = sh().create_temp_dir()?;
         let _there = sh().push_dir(temporary.path());
         let _unset = sh().push_env("CHROMEDRIVER", "");
         let browser = script("chrome", "echo Google Chrome 7.0.1.2")?;
-        script("bin/chromedriver", "echo ChromeDriver 8.0.1.2")?;
+        let old_driver = script("bin/chromedriver", "echo ChromeDriver 8.0.1.2")?;
+        fs::hard_link(old_driver, temporary.path().join("old-driver"))?;
         let site = format!("file://{}", temporary.path().display());
         let driver = || driver_from(&browser, [&site, &site], &temporary.path().join("bin"));
         let error = driver().unwrap_err().to_string();
@@ -185,6 +187,8 @@ mod tests {
         let directory = sh().create_dir(format!("7.0.1.9/{platform}"))?;
         cmd!("zip -qr {directory}/chromedriver-{platform}.zip files").run()?;
         assert_eq!(major_version(&driver()?), Some(7));
+        // macOS would kill a program that was overwritten in place.
+        assert_eq!(major_version(&temporary.path().join("old-driver")), Some(8));
         Ok(())
     }
 }

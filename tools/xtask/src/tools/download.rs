@@ -1,9 +1,12 @@
 //! Downloads files with the programs that Linux, macOS and Windows come with.
 
+use std::fs;
+use std::path::Path;
+
 use anyhow::{Context, Result, ensure};
 
 use super::find;
-use crate::shell::cmd;
+use crate::shell::{cmd, sh};
 
 pub(super) fn save(address: &str, file: &str) -> Result<()> {
     let curl = cmd!("curl --fail --silent --show-error --location --connect-timeout 20 --speed-time 60");
@@ -19,6 +22,16 @@ pub(super) fn save_checked(address: &str, file: &str, expected: &str) -> Result<
         "the SHA-256 of {address} is {found}, but must be {expected}"
     );
     Ok(())
+}
+
+/// Copies a program into `directory`. An older one is replaced, not overwritten: macOS remembers the signature of a
+/// file that has run, and kills it once its content differs.
+pub(super) fn install(program: &Path, directory: &Path) -> Result<()> {
+    let name = program.file_name().context("a program has a name")?;
+    let installed = sh().create_dir(directory)?.join(name);
+    let unfinished = installed.with_added_extension("unfinished");
+    sh().copy_file(program, &unfinished)?;
+    fs::rename(&unfinished, &installed).with_context(|| format!("cannot replace {}", installed.display()))
 }
 
 pub(super) fn sha256(file: &str) -> Result<String> {
