@@ -16,7 +16,6 @@ defaults:
 
 env:
   RUSTUP_TOOLCHAIN: "1.95.0"
-  CARGO_INCREMENTAL: "0"
 
 jobs:
   test:

@@ -1,4 +1,4 @@
-// The page as `cargo xtask run` serves it, prebuilt and with Trunk. trunk.config.ts runs these tests.
+// The page as Trunk and `cargo xtask run` serve it. trunk.config.ts runs these tests.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { appendFile, readFile, writeFile } from "node:fs/promises";
@@ -32,9 +32,11 @@ async function tryThePage(lab: Lab, address: string): Promise<void> {
   expect(await lab.leader(60_000)).not.toBe(leader);
 }
 
-/** Runs `cargo xtask run` while `visit` lasts, and returns what it has printed. */
-async function whileServing(visit: () => Promise<void>): Promise<string> {
-  const server = spawn("cargo", ["xtask", "run", "--port", PORT], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+const XTASK_RUN = ["cargo", "xtask", "run"];
+
+/** Runs a server while `visit` lasts, and returns what it has printed. */
+async function whileServing([program, ...words]: string[], visit: () => Promise<void>): Promise<string> {
+  const server = spawn(program!, [...words, "--port", PORT], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
   const closed = once(server, "close");
   let printed = "";
   server.stdout.on("data", (bytes) => (printed += bytes));
@@ -53,7 +55,7 @@ async function whileServing(visit: () => Promise<void>): Promise<string> {
 
 test("cargo xtask run shows a working page, after an edit that of trunk serve, which reloads after the next", async ({ lab, page, complaints }) => {
   const isCurrent = spawnSync("cargo", ["xtask", "page-archive", "--check"], { cwd: ROOT }).status === 0;
-  const printed = await whileServing(async () => {
+  const printed = await whileServing(XTASK_RUN, async () => {
     await tryThePage(lab, SERVED);
     await page.goto("about:blank");
   });
@@ -63,7 +65,7 @@ test("cargo xtask run shows a working page, after an edit that of trunk serve, w
   const edit = (value: string) => `:root { --edited: ${value}; }\n`;
   try {
     await appendFile(file, edit("once"));
-    await whileServing(async () => {
+    await whileServing(XTASK_RUN, async () => {
       await tryThePage(lab, SERVED);
       await expect(page.locator("html")).toHaveCSS("--edited", "once");
       expect(complaints.errors).toEqual([]);
@@ -76,4 +78,15 @@ test("cargo xtask run shows a working page, after an edit that of trunk serve, w
   } finally {
     await writeFile(file, (await readFile(file, "utf8")).replace(edit("once"), "").replace(edit("twice"), ""));
   }
+});
+
+test("the latest trunk serve shows a working page @latest", async ({ lab, page }) => {
+  await whileServing([process.env.RAFTARIUM_TRUNK!, "serve", "--skip-version-check", "--dist", "target/site"], async () => {
+    await tryThePage(lab, SERVED);
+    await page.goto("about:blank");
+  });
+});
+
+test("release build of the latest Trunk is a working page @latest", async ({ lab, baseURL }) => {
+  await tryThePage(lab, baseURL!);
 });

@@ -1,9 +1,10 @@
-// Runs trunk.check.ts. The stages `trunk` and `unsplit` of `cargo xtask test` set the variables.
+// Runs trunk.check.ts. The stages `trunk` and `latest-trunk` of `cargo xtask test` set the variables.
 import { defineConfig } from "@playwright/test";
 import base from "./playwright.config.ts";
 
 export default defineConfig(base, {
   testMatch: "trunk.check.ts",
+  ...(process.env.RAFTARIUM_TRUNK ? { grep: /@latest/ } : { grepInvert: /@latest/ }),
   outputDir: "results/artifacts/trunk",
   // The tests build the page.
   timeout: 1_200_000,

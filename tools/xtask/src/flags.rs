@@ -21,9 +21,11 @@ xflags::xflags! {
         cmd check {}
         /// Run the first tier of tests.
         cmd test {
+            /// Run the lints instead, as .ci/run does first.
+            optional --lints
             /// Run the second tier instead, as .ci/run does after the first.
             optional --rest
-            /// Run all three tiers.
+            /// Run the lints and all three tiers.
             optional --all
             /// Run only this stage, of any tier.
             repeated --only stage: String
@@ -32,6 +34,15 @@ xflags::xflags! {
             /// List the stages.
             optional --list
         }
+        /// Run some browser tests on a debug build of the page.
+        cmd test-page {
+            /// Only the tests whose title matches this regular expression.
+            optional --title pattern: String
+            /// Files in tests/e2e, or parts of their names, or FILE:LINE.
+            repeated files: String
+        }
+        /// Install tools and build ahead for the stages of .ci/run, which starts this itself.
+        cmd prebuild {}
         /// Build the page as static files in dist/, for any path of any web server.
         cmd dist {
             /// Where the page will be, for the preview picture of links.

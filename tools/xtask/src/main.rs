@@ -14,6 +14,7 @@ mod package;
 mod page;
 mod page_archive;
 mod page_sources;
+mod prebuild;
 mod preview;
 mod run;
 mod serve;
@@ -46,6 +47,8 @@ fn dispatch(command: XtaskCmd) -> Result<()> {
         XtaskCmd::Run(flags) => run::run(&flags),
         XtaskCmd::Check(_) => test::check(),
         XtaskCmd::Test(flags) => test::run(&flags),
+        XtaskCmd::TestPage(flags) => visit::test_page(&flags),
+        XtaskCmd::Prebuild(_) => prebuild::run(),
         XtaskCmd::Dist(flags) => dist::run(flags.address.as_deref()),
         XtaskCmd::Package(_) => package::build(),
         XtaskCmd::PageArchive(flags) => page_archive::run(flags.check),

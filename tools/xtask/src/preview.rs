@@ -3,7 +3,7 @@
 
 use anyhow::{Result, ensure};
 
-use crate::shell::{cmd, root, target};
+use crate::shell::{cmd, root};
 use crate::tools::system;
 use crate::visit::BrowserSession;
 
@@ -16,10 +16,7 @@ pub(crate) fn run() -> Result<()> {
     let session = BrowserSession::of_published()?;
     system::programs(&[("ffmpeg", "ffmpeg"), ("c++", "g++")])?;
     cmd!("cargo build --package raftarium").run()?;
-    let status = session
-        .playwright("pictures")
-        .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"))
-        .status()?;
+    let status = session.playwright("pictures").status()?;
     ensure!(status.success(), "some screenshots could not be taken");
     let picture = session.with(cmd!("node tests/e2e/preview.mjs"));
     picture

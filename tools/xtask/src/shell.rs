@@ -62,22 +62,6 @@ pub(crate) fn without_package_variables(command: Cmd<'_>) -> Cmd<'_> {
         .fold(command, Cmd::env_remove)
 }
 
-/// Returns the same command, but it runs only on CPU time that no other program wants.
-pub(crate) fn at_low_priority(command: &Command) -> Command {
-    let mut nice = Command::new("nice");
-    nice.args(["-n", "19"])
-        .arg(command.get_program())
-        .args(command.get_args())
-        .current_dir(root());
-    for (name, value) in command.get_envs() {
-        match value {
-            Some(value) => nice.env(name, value),
-            None => nice.env_remove(name),
-        };
-    }
-    nice
-}
-
 /// Replaces this process with the command where the system can, so that a signal to us ends the command.
 pub(crate) fn exec_command(command: Cmd) -> Result<()> {
     let line = command.to_string();

@@ -8,11 +8,12 @@ use std::io::{self, BufRead, BufReader};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::flags::Test;
 use crate::shell::{sh, target};
-use stages::{CHECK_STAGES, TIERS};
+use stages::{CHECK_STAGES, LINTS, TIERS};
+pub(crate) use stages::{install_tools, lint_benchmarks};
 
 /// A name, the work, and what it shows.
 type Stage = (&'static str, fn() -> Result<()>, &'static str);
@@ -51,10 +52,17 @@ fn choose(flags: &Test) -> Result<Vec<Stage>> {
     };
     let only = flags.only.iter().map(find).collect::<Result<Vec<_>>>()?;
     let from = flags.from.as_ref().map(find).transpose()?;
+    let named = match (flags.lints, flags.rest) {
+        (true, false) => 0..=0,
+        (false, false) => 1..=1,
+        (false, true) => 2..=2,
+        (true, true) => bail!("give either --lints or --rest"),
+    };
     let tiers = match from {
-        _ if flags.all || !only.is_empty() => 0..=2,
-        Some((tier, _)) => tier..=tier.max(flags.rest.into()),
-        None => flags.rest.into()..=flags.rest.into(),
+        _ if flags.all || !only.is_empty() => 0..=TIERS.len() - 1,
+        Some((tier, _)) if flags.rest => tier..=tier.max(*named.end()),
+        Some((tier, _)) => tier..=tier,
+        None => named,
     };
     let stages = TIERS[tiers].iter().flat_map(|(_, stages)| *stages);
     Ok(stages
@@ -64,12 +72,22 @@ fn choose(flags: &Test) -> Result<Vec<Stage>> {
         .collect())
 }
 
-/// A failed stage does not stop the others.
 fn run_stages(stages: &[Stage]) -> Result<()> {
     ensure!(
         cfg!(unix),
         "the tests need Linux or macOS. On Windows, run them in WSL"
     );
+    let (report, failures) = run_each(stages);
+    print!("\n{report}{failures}");
+    // .ci/run repeats this after the next tier.
+    sh().write_file(target().join("failed-tests.txt"), &failures)?;
+    ensure!(failures.is_empty(), "some tests failed");
+    Ok(())
+}
+
+/// Returns the times and errors of the stages, and the list of failures. A failed lint ends the run, so that nobody
+/// waits for the tests to learn of it.
+fn run_each(stages: &[Stage]) -> (String, String) {
     let (mut errors, mut table, mut failures) = (String::new(), String::new(), String::new());
     let started = Instant::now();
     for (name, work, what) in stages {
@@ -86,17 +104,13 @@ fn run_stages(stages: &[Stage]) -> Result<()> {
             failures.extend(BTreeSet::from_iter(
                 tests.map(|line| format!("    {}\n", line.trim())),
             ));
+            if LINTS.iter().any(|lint| lint.0 == *name) {
+                break;
+            }
         }
     }
-    print!(
-        "\n{table}{:<13}{:>5} s\n{errors}{failures}",
-        "total",
-        started.elapsed().as_secs()
-    );
-    // .ci/run repeats this after the next tier.
-    sh().write_file(target().join("failed-tests.txt"), &failures)?;
-    ensure!(failures.is_empty(), "some tests failed");
-    Ok(())
+    let total = started.elapsed().as_secs();
+    (format!("{table}{:<13}{total:>5} s\n{errors}", "total"), failures)
 }
 
 /// Knows the lines of nextest, Playwright, `cargo test` and wasm-bindgen.
@@ -171,7 +185,7 @@ mod tests {
     fn selected_test_stages_run_in_predefined_order() -> Result<()> {
         assert_eq!(
             names("--only webkit --only house --only wasm-web")?,
-            ["wasm", "house", "webkit"]
+            ["house", "wasm", "webkit"]
         );
         assert_eq!(names("--from wasm")?, ["wasm", "trunk"]);
         assert!(names("--only nonsense").is_err());
@@ -184,15 +198,29 @@ mod tests {
         assert_eq!(
             all,
             [
+                names("--lints")?,
                 names("")?,
                 names("--rest")?,
-                names(&format!("--from {}", TIERS[2].1[0].0))?
+                names(&format!("--from {}", TIERS[3].1[0].0))?
             ]
             .concat()
         );
         all.sort_unstable();
         assert!(all.is_sorted_by(|one, next| one < next));
         Ok(())
+    }
+
+    #[test]
+    fn failed_lint_ends_the_run_but_a_failed_test_does_not() {
+        let fails: fn() -> Result<()> = || bail!("it failed");
+        let later_stage_runs = |failing| {
+            let (table, _) = run_each(&[(failing, fails, ""), ("later", || Ok(()), "")]);
+            table.contains("later")
+        };
+        assert_eq!(
+            ["format", "clippy", "unit"].map(later_stage_runs),
+            [false, false, true]
+        );
     }
 
     #[test]

@@ -6,14 +6,22 @@ mod download;
 pub(crate) mod pinned;
 pub(crate) mod system;
 
+use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::shell::{self, cmd, root};
+use crate::shell::{self, cmd, root, sh};
 
 /// The target for which the page is compiled.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
+
+/// Waits until no other xtask uses this installer, and keeps them out until the file is dropped.
+fn lock(installer: &str) -> Result<File> {
+    let file = File::create(sh().create_dir(root().join(".tools/locks"))?.join(installer))?;
+    file.lock()?;
+    Ok(file)
+}
 
 /// Looks for `program` among the project's tools, then on PATH.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {
@@ -57,6 +65,7 @@ pub(crate) fn sysroot() -> Result<PathBuf> {
 
 /// Installs the standard library for `target`.
 pub(crate) fn target(target: &str) -> Result<()> {
+    let _lock = lock("rustup")?;
     if sysroot()?.join("lib/rustlib").join(target).join("lib").is_dir() {
         return Ok(());
     }
@@ -72,6 +81,7 @@ pub(crate) fn npm_packages() -> Result<()> {
         version_of("node") >= Some(vec![20]),
         "Node.js 20 or later is needed. Install it from https://nodejs.org, and put it first on PATH"
     );
+    let _lock = lock("npm")?;
     if modified("node_modules/.package-lock.json") >= modified("package-lock.json") {
         return Ok(());
     }

@@ -6,10 +6,11 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 use xshell::Cmd;
 
-use crate::dist;
+use crate::flags::TestPage;
 use crate::serve::Site;
-use crate::shell::{cmd, root};
+use crate::shell::{cmd, root, target};
 use crate::tools::{self, system};
+use crate::{dist, page};
 
 pub(crate) struct BrowserSession {
     directory: PathBuf,
@@ -35,10 +36,12 @@ impl BrowserSession {
         })
     }
 
-    /// Gives a command the directory, the address and the browser in environment variables.
+    /// Gives a command the directory, the address, the browser and the path of `raftarium` in environment variables.
     pub(crate) fn with<'a>(&self, command: Cmd<'a>) -> Cmd<'a> {
         command
             .env("RAFTARIUM_URL", &self.url)
+            .env("RAFTARIUM_PAGE_FILES", &self.directory)
+            .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"))
             .env("RAFTARIUM_BROWSER", &self.browser)
             .env(
                 "RAFTARIUM_FOLDER",
@@ -54,6 +57,24 @@ impl BrowserSession {
         node.current_dir(root.join("tests/e2e"));
         node
     }
+}
+
+/// `cargo xtask test-page`.
+pub(crate) fn test_page(flags: &TestPage) -> Result<()> {
+    ensure!(
+        flags.title.is_some() || !flags.files.is_empty(),
+        "name a file or a title. `cargo xtask test --only dist --only element --only e2e` runs all tests"
+    );
+    page::install_tools()?;
+    let built = target().join("test-page");
+    page::trunk("build", &built).arg("--quiet").run()?;
+    let mut playwright = BrowserSession::of(&built, system::headless_browser()?)?.playwright("playwright");
+    let title = flags.title.iter().flat_map(|title| ["--grep", title]);
+    ensure!(
+        playwright.args(&flags.files).args(title).status()?.success(),
+        "some tests failed"
+    );
+    Ok(())
 }
 
 /// `cargo xtask measure-page`.

@@ -1,35 +1,34 @@
-//! The stages that run Rust tests natively, in two builds: one without C++, and that of plain `cargo test`.
+//! The stages that run Rust tests natively. Up to the second tier, they share the build of plain `cargo test`.
 
 use anyhow::Result;
 use xshell::Cmd;
 
 use super::run_checked;
 use crate::shell::{cmd, root, sh};
-use crate::tools::{self, pinned, system};
+use crate::tools::{pinned, system};
 
-/// The first tier runs all tests of these crates ...
-const FIRST_TIER_CRATES: [&str; 6] = [
+/// The first tier runs all tests of these crates, and the second those of the others.
+const FIRST_TIER_CRATES: [&str; 9] = [
     "raftarium-core",
     "raft-tape",
     "raft-sim",
     "raft-lessons",
     "raft-check",
     "raftarium-tests",
+    "raftarium-finder",
+    "raftarium-web",
+    "raftarium-element",
 ];
-/// ... and these of the nodes. The second tier runs the simulation again, with scripts.
-const FIRST_TIER_NODE_TESTS: &str =
-    "(binary_id(raft-node) & test(/^simulation::/)) | test(/^without_features::/)";
 
 fn nextest() -> Result<Cmd<'static>> {
     pinned::install(&[&pinned::NEXTEST])?;
     Ok(cmd!("cargo nextest run --locked"))
 }
 
-/// Selects the crates of the first tier, without the features that need C++.
-pub(super) fn first_tier_build_args() -> Vec<String> {
-    let crates = FIRST_TIER_CRATES.iter().chain(&["raft-node", "raftarium"]);
-    let options = crates.map(|name| format!("--package={name}"));
-    options.chain(["--no-default-features".to_owned()]).collect()
+/// Selects the crates of the first tier. `raftarium` is not built: it only turns on the features of the whole workspace.
+fn first_tier_packages() -> Vec<String> {
+    let crates = FIRST_TIER_CRATES.iter().chain(&["raftarium"]);
+    crates.map(|name| format!("--package={name}")).collect()
 }
 
 /// Returns a filter for the tests of [`FIRST_TIER_CRATES`].
@@ -40,20 +39,14 @@ fn first_tier_filter() -> String {
 }
 
 pub(super) fn first() -> Result<()> {
-    // Naming the test programs spares the build of the nodes' other ones. A test checks that none is missing.
     let programs = FIRST_TIER_TARGET_ARGS.split(' ');
-    let filter = format!("{} | {FIRST_TIER_NODE_TESTS}", first_tier_filter());
-    run_checked(
-        nextest()?
-            .args(first_tier_build_args())
-            .args(programs)
-            .args(["-E", &filter]),
-    )
+    run_checked(nextest()?.args(first_tier_packages()).args(programs))
 }
 
+/// A test checks that none is missing.
 const FIRST_TIER_TARGET_ARGS: &str = "--lib --test=core --test=codec --test=codec_memory --example=three_nodes --test=tape --test=memory \
     --test=replay --test=simulation --test=lessons --test=check --test=cluster --test=compatibility --test=exported \
-    --test=operations --test=styles --test=traffic_memory";
+    --test=styles --test=traffic_memory --test=contrast --test=page";
 
 /// Runs some tests of the build that plain `cargo test` makes.
 fn workspace(filter: &str) -> Result<Cmd<'static>> {
@@ -87,18 +80,9 @@ pub(super) fn house() -> Result<()> {
 
 /// The tests of `raftarium` that are ignored because they need other programs.
 pub(super) fn clients() -> Result<()> {
-    system::programs(&[
-        ("go", "golang-go"),
-        ("python3", "python3"),
-        ("curl", "curl"),
-        ("ps", "procps"),
-        ("redis-server", "redis-server"),
-        ("redis-cli", "redis-tools"),
-    ])?;
-    pinned::install(&[&pinned::GRPCURL])?;
-    tools::npm_packages()?;
+    let python = system::clients()?;
     let tests = workspace("package(raftarium) - test(/^tapes::/)")?.args(["--run-ignored", "only"]);
-    run_checked(tests.env("RAFTARIUM_PYTHON", system::python_with_clients()?))
+    run_checked(tests.env("RAFTARIUM_PYTHON", python))
 }
 
 /// Uses the checkout of etcd's raft in RAFTARIUM_PEERS, or else clones one.
@@ -128,6 +112,12 @@ pub(super) fn core_without_features() -> Result<()> {
     run_checked(nextest()?.args(["--package", "raftarium-core", quick]))
 }
 
+/// `raftarium` without C++, gRPC and ZeroMQ.
+pub(super) fn nodes_without_features() -> Result<()> {
+    let build = "--workspace --no-default-features --test=operations";
+    run_checked(nextest()?.args(build.split(' ')).arg("without_features::"))
+}
+
 /// A recording must give the same run in debug builds, which check for overflow, and in release builds, which
 /// do not. In the second tier, `e2e` checks this with the published page.
 pub(super) fn release() -> Result<()> {
@@ -137,6 +127,8 @@ pub(super) fn release() -> Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
 
     #[test]
@@ -150,7 +142,10 @@ mod tests {
                 .lines()
                 .filter_map(|line| line.strip_prefix("    "))
                 .collect();
-            assert!(!programs.is_empty(), "{listed}");
+            assert!(
+                !programs.is_empty() || listed.contains("No test targets"),
+                "{listed}"
+            );
             for program in programs {
                 assert!(
                     FIRST_TIER_TARGET_ARGS
@@ -163,34 +158,40 @@ mod tests {
         Ok(())
     }
 
-    /// If this fails, name the features that differ in tests/Cargo.toml.
-    #[test]
-    fn first_tier_needs_no_cpp_and_shares_its_build_with_the_second() -> Result<()> {
+    /// Returns the crates that this selection would build with other features than plain `cargo test` does.
+    fn built_twice(selection: &[String]) -> Result<Vec<String>> {
         let tree = |options: &[String]| {
             cmd!("cargo tree --prefix none --no-dedupe --format '{p} [{f}]' {options...}").read()
         };
-        let (first, second) = (
-            tree(&first_tier_build_args())?,
-            tree(&["--workspace".to_owned()])?,
-        );
-        assert!(second.contains("luau0-src") && !first.contains("luau0-src"));
-        let differs = |line: &&str| !line.is_empty() && !second.contains(line);
-        let names = first
-            .lines()
-            .filter(differs)
-            .filter_map(|line| line.split(' ').next());
-        let names = std::collections::BTreeSet::from_iter(names);
+        let (selected, all) = (tree(selection)?, tree(&["--workspace".to_owned()])?);
+        let differs = |line: &&str| !line.is_empty() && !all.contains(line);
+        let names = selected.lines().filter(differs);
+        let names = names.filter_map(|line| line.split(' ').next());
+        Ok(BTreeSet::from_iter(names)
+            .into_iter()
+            .map(str::to_owned)
+            .collect())
+    }
+
+    /// If this fails, name the features that differ in tests/Cargo.toml.
+    #[test]
+    fn builds_share_their_dependencies_with_that_of_cargo_test() -> Result<()> {
+        // The first tier does not build it.
+        assert_eq!(built_twice(&first_tier_packages())?, ["raft-node"]);
         assert_eq!(
-            Vec::from_iter(names),
-            [
-                "futures-task",
-                "futures-util",
-                "hyper",
-                "raft-node",
-                "raftarium",
-                "slab"
-            ]
+            built_twice(&["--workspace", "--no-default-features"].map(str::to_owned))?,
+            ["futures-util", "hyper", "raft", "raft-node", "raftarium"]
         );
+        Ok(())
+    }
+
+    #[test]
+    fn raftarium_needs_cpp_only_for_its_default_features() -> Result<()> {
+        let needs_cpp = |options: &[&str]| {
+            let tree = cmd!("cargo tree --package raftarium {options...}").read()?;
+            anyhow::Ok(tree.contains("luau0-src"))
+        };
+        assert!(needs_cpp(&[])? && !needs_cpp(&["--no-default-features"])?);
         Ok(())
     }
 }

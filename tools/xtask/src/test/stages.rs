@@ -1,27 +1,39 @@
 //! The stages of `cargo xtask test`, in their tiers. Each installs the tools that it needs.
 
 use std::path::{Path, PathBuf};
-use std::thread;
+use std::process::Command;
 
 use anyhow::{Result, ensure};
-use xshell::Cmd;
 
 use super::{Stage, native, output_of, run_checked};
-use crate::shell::{self, cmd, sh, target};
+use crate::shell::{cmd, sh, target};
 use crate::tools::{self, WASM_TARGET, pinned, system};
 use crate::visit::BrowserSession;
-use crate::{bench, dist, mistakes, package, page, serve};
+use crate::{bench, dist, mistakes, page, serve};
 
-pub(super) const TIERS: [(&str, &[Stage]); 3] = [
+pub(super) const TIERS: [(&str, &[Stage]); 4] = [
+    ("cargo xtask test --lints", LINTS),
     ("cargo xtask test", FIRST_TIER),
-    ("cargo xtask test --rest (.ci/run runs both)", SECOND_TIER),
+    ("cargo xtask test --rest (.ci/run runs all three)", SECOND_TIER),
     ("only with --all", LONG_TIER),
+];
+
+/// The quickest come first, because the first failure ends the run.
+#[rustfmt::skip]
+pub(super) const LINTS: &[Stage] = &[
+    ("format", format, "rustfmt would change nothing"),
+    ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
+    ("house", native::house, "this project's own lints, and the tests of xtask"),
+    ("spelling", spelling, "typos finds no spelling mistakes"),
+    ("licences", licences, "cargo-deny accepts the licences and sources of all dependencies"),
+    ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
+    ("types", types, "the TypeScript checker accepts the scripts that start the page"),
 ];
 
 #[rustfmt::skip]
 const FIRST_TIER: &[Stage] = &[
     ("tools", install_tools, "the tools for this tier are installed"),
-    ("unit", native::first, "core, simulator, lessons, checker, simulated nodes, and one cluster of processes"),
+    ("unit", native::first, "core, simulator, lessons, checker, and the page's logic"),
     ("wasm", wasm, "`wasm-pack test`: the page, the simulator and the core in Chromium"),
     ("trunk", trunk, "`cargo xtask run` and `trunk serve` give a page that a pointer can operate"),
 ];
@@ -29,31 +41,28 @@ const FIRST_TIER: &[Stage] = &[
 /// `e2e` comes last, because some of its tests need an idle machine.
 #[rustfmt::skip]
 const SECOND_TIER: &[Stage] = &[
-    ("format", format, "rustfmt would change nothing"),
-    ("house", native::house, "this project's own lints, and the tests of xtask"),
-    ("spelling", spelling, "typos finds no spelling mistakes"),
-    ("licences", licences, "cargo-deny accepts the licences and sources of all dependencies"),
-    ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
-    ("prebuild", prebuild, "starts the builds of `dist` and `benches`, in the time that other stages leave idle"),
-    ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
-    ("types", types, "the TypeScript checker accepts the element and the scripts that start the page"),
-    ("core", core, "the core alone: with no feature, with each, and for bare metal"),
-    ("nodes", native::second, "nodes with all transports and scripts, the commands, the page's logic, and the tools"),
+    ("nodes", native::second, "nodes with all transports and scripts, the commands, and the tools"),
     ("clients", native::clients, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
-    ("docs", docs, "the documentation builds, and its examples run"),
+    ("packages", packages, "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
+    ("examples", examples, "the examples in the documentation run"),
     ("dist", || dist::build(None), "the published page builds and is small enough"),
-    ("benches", benches, "clippy finds nothing in the benchmarks and fuzz targets"),
-    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
-    ("e2e", e2e, "the published page in Chromium, under a sub-path"),
+    ("element", dist::add_element, "the element builds, and the TypeScript checker accepts it"),
+    ("benches", lint_benchmarks, "clippy finds nothing in the benchmarks and fuzz targets"),
+    ("e2e", e2e, "the published page and the element in Chromium, under a sub-path"),
 ];
 
 #[rustfmt::skip]
 const LONG_TIER: &[Stage] = &[
+    ("docs", docs, "the documentation builds"),
+    ("core", core, "the core alone: with no feature, with each, and for bare metal"),
+    ("small", native::nodes_without_features, "`raftarium` runs a cluster without its default features"),
+    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
     ("systems", systems, "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, "the core passes the published tests of etcd's raft"),
     ("release", native::release, "recordings replay to the same fingerprints in a release build"),
     ("tables", native::tables, "the answers for 5,000 tables of logs agree with a brute-force search"),
-    ("stops", stops, "in Chromium: every stop of the tour, the element, and more sizes, themes and languages"),
+    ("latest-trunk", latest_trunk, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
+    ("stops", stops, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
     ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
     ("firefox", firefox, "the published page in Firefox ESR, except for tests that need Chromium"),
     ("webkit", webkit, "a smoke test of the published page in WebKitGTK"),
@@ -71,7 +80,7 @@ pub(super) const CHECK_STAGES: &[Stage] = &[
 ];
 
 /// Reports first what the user may have to install.
-fn install_tools() -> Result<()> {
+pub(crate) fn install_tools() -> Result<()> {
     system::programs(&[("cc", "gcc")])?;
     system::driver(&system::browser()?)?;
     tools::npm_packages()?;
@@ -114,14 +123,27 @@ fn wasm() -> Result<()> {
     Ok(())
 }
 
-/// tests/e2e/trunk.check.ts starts the servers.
-fn trunk() -> Result<()> {
-    page::install_tools()?;
-    let mut playwright =
-        BrowserSession::of(&target().join("site"), system::headless_browser()?)?.playwright("trunk");
+/// Returns the tests of Trunk, with `served` as their site. tests/e2e/trunk.check.ts starts the other servers.
+fn trunk_tests(served: &Path) -> Result<Command> {
+    let mut playwright = BrowserSession::of(served, system::headless_browser()?)?.playwright("trunk");
     let port = serve::listen(Some(0))?.local_addr()?.port();
     playwright.env("RAFTARIUM_TRUNK_PORT", port.to_string());
-    run_checked(playwright)
+    Ok(playwright)
+}
+
+fn trunk() -> Result<()> {
+    page::install_tools()?;
+    run_checked(trunk_tests(&target().join("site"))?)
+}
+
+fn latest_trunk() -> Result<()> {
+    page::install_tools()?;
+    let (trunk, built) = (pinned::latest_trunk()?, target().join("latest-trunk"));
+    let mut tests = trunk_tests(&built)?;
+    let build = cmd!("{trunk} build --release --skip-version-check --dist {built}");
+    run_checked(build.envs(page::without_local_paths()?))?;
+    tests.env("RAFTARIUM_TRUNK", trunk);
+    run_checked(tests)
 }
 
 /// Crates with dependencies that the main workspace should not have.
@@ -163,14 +185,12 @@ fn native_clippy() -> Result<()> {
 
 fn clippy() -> Result<()> {
     native_clippy()?;
-    // The code that stands in for missing features.
-    let first = native::first_tier_build_args();
-    run_checked(cmd!("cargo clippy {first...} --all-targets -- -D warnings"))?;
+    // The code that stands in for missing features: that of `raftarium`, then that of the nodes and the core.
     run_checked(cmd!(
-        "cargo clippy --package raft-node --no-default-features -- -D warnings"
+        "cargo clippy --workspace --no-default-features --test operations -- -D warnings"
     ))?;
     run_checked(cmd!(
-        "cargo clippy --package raftarium-core --all-targets -- -D warnings"
+        "cargo clippy --package raft-node --no-default-features -- -D warnings"
     ))?;
     tools::target(WASM_TARGET)?;
     run_checked(cmd!(
@@ -179,39 +199,30 @@ fn clippy() -> Result<()> {
 }
 
 fn types() -> Result<()> {
-    run_checked(package::type_check()?)?;
+    tools::npm_packages()?;
     run_checked(cmd!("node node_modules/typescript/bin/tsc --project web"))
 }
 
-fn lint_other_workspaces() -> Result<[Cmd<'static>; 3]> {
+pub(crate) fn lint_benchmarks() -> Result<()> {
     system::protoc()?;
     let target = target().join("bench");
-    Ok(OTHER_MANIFESTS.map(|manifest| {
-        let clippy = cmd!("cargo clippy --locked --all-targets --manifest-path {manifest}");
-        clippy.arg("--target-dir").arg(&target).args(["--", "-Dwarnings"])
-    }))
+    OTHER_MANIFESTS.into_iter().try_for_each(|manifest| {
+        run_checked(cmd!(
+            "cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings"
+        ))
+    })
 }
 
-fn benches() -> Result<()> {
-    lint_other_workspaces()?.into_iter().try_for_each(run_checked)
-}
-
-/// The stages that need these builds run them again: they wait for Cargo's lock, and report the errors.
-fn prebuild() -> Result<()> {
-    tools::target(WASM_TARGET)?;
-    let page = cmd!("cargo build --package raftarium-web --bins --target {WASM_TARGET} --profile page");
-    let builds = [page.envs(page::without_local_paths()?)]
-        .into_iter()
-        .chain(lint_other_workspaces()?);
-    let builds: Vec<_> = builds
-        .map(|build| shell::at_low_priority(&build.into()))
-        .collect();
-    thread::spawn(move || builds.into_iter().for_each(|mut build| drop(build.output())));
-    Ok(())
+fn packages() -> Result<()> {
+    native::build_binary()?;
+    run_checked(cmd!("bash tests/install.sh --quick").arg(target().join("debug/raftarium")))
 }
 
 fn core() -> Result<()> {
     native::core_without_features()?;
+    run_checked(cmd!(
+        "cargo clippy --package raftarium-core --all-targets -- -D warnings"
+    ))?;
     for feature in ["codec", "mutants", "serde", "digest"] {
         run_checked(cmd!(
             "cargo check --quiet --package raftarium-core --lib --tests --features {feature}"
@@ -226,9 +237,12 @@ fn core() -> Result<()> {
 }
 
 fn docs() -> Result<()> {
-    // With the features of the tests, Cargo does not build Luau a second time.
+    // With the features of the tests, Cargo reuses the dependencies that clippy has checked.
     let doc = cmd!("cargo doc --workspace --no-deps --document-private-items --features raft-node/testing");
-    run_checked(doc.env("RUSTDOCFLAGS", "-D warnings"))?;
+    run_checked(doc.env("RUSTDOCFLAGS", "-D warnings"))
+}
+
+fn examples() -> Result<()> {
     run_checked(cmd!("cargo test --workspace --doc"))
 }
 
@@ -271,13 +285,10 @@ fn systems() -> Result<()> {
 fn playwright(browser: PathBuf, part: &str) -> Result<()> {
     let is_firefox = browser.to_string_lossy().contains("firefox");
     let mut playwright = BrowserSession::of(&dist::published()?, browser)?.playwright("playwright");
-    playwright
-        .env("RAFTARIUM_PART", part)
-        .env(
-            "RAFTARIUM_ENGINE",
-            if is_firefox { "firefox" } else { "chromium" },
-        )
-        .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"));
+    playwright.env("RAFTARIUM_PART", part).env(
+        "RAFTARIUM_ENGINE",
+        if is_firefox { "firefox" } else { "chromium" },
+    );
     run_checked(playwright)
 }
 
@@ -296,13 +307,13 @@ fn e2e() -> Result<()> {
 
 fn firefox() -> Result<()> {
     native::build_binary()?;
-    package::build()?;
+    dist::add_element()?;
     parallel_then_serial(system::firefox()?, system::firefox()?)
 }
 
 fn stops() -> Result<()> {
     native::build_binary()?;
-    package::build()?;
+    dist::add_element()?;
     playwright(system::headless_browser()?, "long")
 }
 

@@ -2,11 +2,11 @@
 //! makers' releases, checked against checksums.txt. If neither has a program for this machine, Cargo compiles it.
 
 use std::env::consts::{ARCH, EXE_SUFFIX, OS};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 
-use super::{download, find, version_in, version_of};
+use super::{download, find, lock, version_at, version_in, version_of};
 use crate::shell::{cmd, root, sh};
 
 pub(crate) struct Tool {
@@ -50,7 +50,7 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
     ..DEFAULTS
 };
 
-/// Trunk 0.22 needs a later rustc.
+/// The Trunk that builds the published page.
 pub(crate) const TRUNK: Tool = Tool {
     package: "trunk",
     programs: &["trunk"],
@@ -58,6 +58,13 @@ pub(crate) const TRUNK: Tool = Tool {
     archive: "trunk-rs/trunk/releases/download/v{version}/trunk-{target}.{tar.gz or zip}",
     options: "--no-default-features",
     ..DEFAULTS
+};
+
+/// What `cargo install trunk` gives. It asks for a later rustc than ours, but does not need it.
+const LATEST_TRUNK: Tool = Tool {
+    version: "0.22.1",
+    options: "--no-default-features --ignore-rust-version",
+    ..TRUNK
 };
 
 pub(crate) const WASM_PACK: Tool = Tool {
@@ -112,29 +119,41 @@ pub(crate) const GRPCURL: Tool = Tool {
 };
 
 pub(crate) fn install(tools: &[&Tool]) -> Result<()> {
-    let missing = || tools.iter().filter(|tool| !tool.is_installed());
-    let for_conda = missing().filter(|tool| tool.on_conda);
-    let for_conda: Vec<_> = for_conda
+    install_from_conda(tools)?;
+    tools.iter().try_for_each(|tool| {
+        let _lock = lock(tool.programs[0])?;
+        if tool.is_installed() {
+            return Ok(());
+        }
+        tool.download_or_compile(&root().join(".tools"))
+    })
+}
+
+fn install_from_conda(tools: &[&Tool]) -> Result<()> {
+    let _lock = lock("conda")?;
+    let missing = tools.iter().filter(|tool| tool.on_conda && !tool.is_installed());
+    let missing: Vec<_> = missing
         .map(|tool| format!("{}={}", tool.programs[0], tool.version))
         .collect();
-    if cfg!(unix) && !for_conda.is_empty() && find("micromamba").is_some() {
+    if cfg!(unix) && !missing.is_empty() && find("micromamba").is_some() {
         let prefix = root().join(".tools/conda");
         let verb = if prefix.exists() { "install" } else { "create" };
         let conda = cmd!("micromamba {verb} --yes --quiet --override-channels --channel conda-forge");
-        if let Err(error) = conda.arg("--prefix").arg(prefix).args(for_conda).run() {
+        if let Err(error) = conda.arg("--prefix").arg(prefix).args(missing).run() {
             eprintln!("warning: {error}");
         }
     }
-    for tool in missing() {
-        let (name, version) = (tool.programs[0], tool.version);
-        let (address, bin) = (tool.address(OS, ARCH), root().join(".tools/bin"));
-        if let Err(error) = tool.download(&address, checksum(&address), &bin) {
-            eprintln!("No prebuilt {name} ({error}). Compiling it instead, once; this takes minutes.");
-            let compiled = tool.compile();
-            compiled.with_context(|| format!("cannot install {name} {version}. Put it on PATH yourself"))?;
-        }
-    }
     Ok(())
+}
+
+/// Returns the path of the latest Trunk. It is not on PATH, where it would hide the other one.
+pub(crate) fn latest_trunk() -> Result<PathBuf> {
+    let directory = root().join(".tools/latest");
+    let program = directory.join("bin/trunk");
+    if version_at(&program) != version_in(LATEST_TRUNK.version) {
+        LATEST_TRUNK.download_or_compile(&directory)?;
+    }
+    Ok(program)
 }
 
 fn checksum(address: &str) -> Option<&'static str> {
@@ -149,6 +168,17 @@ impl Tool {
     fn is_installed(&self) -> bool {
         let (found, wanted) = (version_of(self.programs[0]), version_in(self.version));
         found == wanted || (self.accepts_newer && found > wanted)
+    }
+
+    /// Puts the programs into `directory/bin`.
+    fn download_or_compile(&self, directory: &Path) -> Result<()> {
+        let (name, version, address) = (self.programs[0], self.version, self.address(OS, ARCH));
+        let Err(error) = self.download(&address, checksum(&address), &directory.join("bin")) else {
+            return Ok(());
+        };
+        eprintln!("No prebuilt {name} ({error}). Compiling it instead, once; this takes minutes.");
+        let compiled = self.compile(directory);
+        compiled.with_context(|| format!("cannot install {name} {version}. Put it on PATH yourself"))
     }
 
     fn address(&self, os: &str, arch: &str) -> String {
@@ -180,7 +210,12 @@ impl Tool {
             eprintln!("warning: checksums.txt has no line for {address}, so only HTTPS protects it");
             download::save(address, "archive")?;
         }
-        cmd!("tar -xf archive").quiet().run()?;
+        // In Git Bash, the first tar on PATH is GNU's, which cannot read a zip file.
+        let tar = match sh().var_os("SystemRoot") {
+            Some(windows) if cfg!(windows) => Path::new(&windows).join("System32/tar.exe"),
+            _ => PathBuf::from("tar"),
+        };
+        cmd!("{tar} -xf archive").quiet().run()?;
         // The programs are at the top of the archive, or in a directory there.
         let directories = [vec![sh().current_dir()], sh().read_dir(".")?].concat();
         let mut files = Vec::new();
@@ -194,20 +229,22 @@ impl Tool {
         // This fails if the program needs another C library.
         let first = &files[0];
         cmd!("{first} --version").output()?;
-        sh().create_dir(to)?;
         // The first program comes last, because it marks the tool as installed.
-        Ok(files.iter().rev().try_for_each(|file| sh().copy_file(file, to))?)
+        files
+            .iter()
+            .rev()
+            .try_for_each(|file| download::install(file, to))
     }
 
-    fn compile(&self) -> Result<()> {
+    fn compile(&self, directory: &Path) -> Result<()> {
         let (package, version, options) = (self.package, self.version, self.options.split_whitespace());
         ensure!(!package.is_empty(), "it is not a crate");
         // An interrupted installation continues in this directory.
-        let (tools, build) = (root().join(".tools"), root().join(".tools/build").join(package));
+        let build = directory.join("build").join(package);
         let options: Vec<_> = options.collect();
         let install = |lock: Option<&str>| {
             let options = &options;
-            cmd!("cargo install {package} --version {version} --force --root {tools} --target-dir {build} {options...} {lock...}")
+            cmd!("cargo install {package} --version {version} --force --root {directory} --target-dir {build} {options...} {lock...}")
                 // Optimising would take minutes and save milliseconds.
                 .env("CARGO_PROFILE_RELEASE_LTO", "off")
                 .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")

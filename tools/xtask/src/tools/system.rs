@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 
 pub(crate) use super::chrome::{browser, driver, headless_browser};
-use super::find;
+use super::{find, lock, npm_packages, pinned};
 use crate::shell::{cmd, root, sh};
 
 /// Makes sure that these programs exist. Each comes with the name of its package in Debian.
@@ -27,6 +27,8 @@ pub(super) fn apt(packages: &[&str]) -> Result<()> {
         cmd!("{program} {words...} install --yes --no-install-recommends {packages...}").read()?;
         Ok(())
     };
+    // Even with nothing to install: a program that another process is installing may be there, but not yet usable.
+    let _lock = lock("apt")?;
     if packages.is_empty() {
         return Ok(());
     }
@@ -69,8 +71,19 @@ pub(crate) fn protoc() -> Result<()> {
     Ok(())
 }
 
-/// Returns a Python that has the clients for Redis and ZeroMQ.
-pub(crate) fn python_with_clients() -> Result<PathBuf> {
+/// Installs the programs that the tests of `raftarium` use as clients. Returns a Python that has those for Redis and ZeroMQ.
+pub(crate) fn clients() -> Result<PathBuf> {
+    programs(&[
+        ("go", "golang-go"),
+        ("python3", "python3"),
+        ("curl", "curl"),
+        ("ps", "procps"),
+        ("redis-server", "redis-server"),
+        ("redis-cli", "redis-tools"),
+    ])?;
+    pinned::install(&[&pinned::GRPCURL])?;
+    npm_packages()?;
+    let _lock = lock("python")?;
     let environment = root().join(".tools/python");
     let python = environment.join("bin/python");
     if cmd!("{python} -c 'import redis, zmq'").output().is_err() {

@@ -1,0 +1,19 @@
+//! `cargo xtask prebuild`: does the work of later stages that needs no lock on the debug build. `.ci/run` runs it at low
+//! priority, in the time that its stages leave idle. A stage does the same again: it waits for the lock, and reports errors.
+
+use anyhow::Result;
+
+use crate::shell::cmd;
+use crate::tools::{WASM_TARGET, system};
+use crate::{page, test};
+
+/// In the order in which the stages need it.
+pub(crate) fn run() -> Result<()> {
+    test::install_tools()?;
+    system::clients()?;
+    for (package, kind) in [("raftarium-web", "--bins"), ("raftarium-element", "--lib")] {
+        let build = cmd!("cargo build --package {package} {kind} --target {WASM_TARGET} --profile page");
+        build.envs(page::without_local_paths()?).run()?;
+    }
+    test::lint_benchmarks()
+}
