@@ -7,7 +7,7 @@ import { daily, drop, expect, test, type Lab } from "./lab.ts";
 /** Opens three paused nodes, of which A leads, and sends commands to A. */
 async function send(lab: Lab, commands: string[]): Promise<void> {
   await lab.page.goto(`./#${STEADY}`);
-  await expect(lab.committed("C")).toHaveText(["start1"]);
+  await expect(lab.committed("C")).toHaveText(["start 1"]);
   for (const command of commands) await lab.submit(command, "A");
   await lab.page.keyboard.press("Escape");
 }
@@ -138,7 +138,7 @@ for (const nodes of [3, 11])
         const leaving = await page.locator("[data-log] [data-index]").evaluateAll(textsOutsideCells, SLACK);
         return [...new Set([...leaving, ...outside, ...collisions(words, words), ...foreign(words, discs), ...(tooWide ? ["scrolls sideways"] : [])])];
       };
-      await expect.configure({ soft: true }).poll(faults, `${width} pixels`).toEqual([]);
+      await expect.poll(faults, `${width} pixels`).toEqual([]);
       await expect(page.locator("[data-log]:visible")).toHaveCount(nodes);
       const cell = await lab.entry("A", entries + 1).locator(".entry-body").getAttribute("height");
       expect(Number(cell), `height of a cell at ${width} pixels`).toBeGreaterThanOrEqual(16);

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Page } from "@playwright/test";
-import { expect, long, test } from "./lab.ts";
+import { expect, test } from "./lab.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 
@@ -44,7 +44,7 @@ function guideExample(more: string): string {
   return example.replace("https://example.net/raftarium/", process.env.RAFTARIUM_URL!).replace("remote=1", `remote=1${more}`);
 }
 
-test("element keeps the keys that act on a node, and leaves the remote's keys to the deck", long, async ({ page }) => {
+test("element keeps the keys that act on a node, and leaves the remote's keys to the deck", async ({ page }) => {
   await open(page, ELEMENT);
   const node = page.locator('[data-node="A"]');
   await node.locator("[data-disc]").click();
@@ -57,7 +57,7 @@ test("element keeps the keys that act on a node, and leaves the remote's keys to
   await expect(page.locator("#down, #up")).toHaveText(["PageDown PageUp", "PageDown PageUp"]);
 });
 
-test("element keeps the keys that press a button, and leaves the arrows to the deck", long, async ({ page }) => {
+test("element keeps the keys that press a button, and leaves the arrows to the deck", async ({ page }) => {
   await open(page, ELEMENT);
   const play = page.locator("button.play");
   await play.click();
@@ -70,7 +70,7 @@ test("element keeps the keys that press a button, and leaves the arrows to the d
   await expect(page.locator("#down, #up")).toHaveText(["ArrowRight", "ArrowRight"]);
 });
 
-test("element uses no key once its slide has been turned", long, async ({ page }) => {
+test("element uses no key once its slide has been turned", async ({ page }) => {
   await open(page, ELEMENT);
   const node = page.locator('[data-node="A"]');
   await node.locator("[data-disc]").click();

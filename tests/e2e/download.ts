@@ -1,6 +1,7 @@
 // Files that the page offers for download.
 import { readFile } from "node:fs/promises";
 import type { Page } from "@playwright/test";
+import { expect } from "./clock.ts";
 
 export interface Download {
   name: string;
@@ -46,7 +47,7 @@ async function interceptDownload(page: Page, during: () => Promise<void>): Promi
     addEventListener("click", pressed, { capture: true, signal: watch.signal });
   });
   await during();
-  await page.waitForFunction(() => (window as Holder).intercepted !== undefined);
+  await expect.poll(() => page.evaluate(() => (window as Holder).intercepted !== undefined), "a download").toBe(true);
   const { name, bytes } = await page.evaluate(async () => {
     const { intercepted } = window as Holder;
     if (!intercepted) throw new Error("no download was intercepted");

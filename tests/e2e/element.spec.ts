@@ -1,7 +1,7 @@
 // The element <raft-cluster> in an ordinary page. `cargo xtask package` builds it.
 import { readFileSync } from "node:fs";
-import { type Locator, type Page, expect, test } from "@playwright/test";
-import { Lab, long } from "./lab.ts";
+import type { Locator, Page } from "@playwright/test";
+import { expect, Lab, test } from "./lab.ts";
 import { LESSON, linkTo } from "./own-lesson.ts";
 import { letFramesPass } from "./waits.ts";
 
@@ -29,7 +29,7 @@ function gate(): { allow: () => void; allowed: Promise<void> } {
   return { allow, allowed };
 }
 
-test("article keeps its height while script and program load", long, async ({ page }) => {
+test("article keeps its height while script and program load", async ({ page }) => {
   const { allow, allowed } = gate();
   const requested = await open(page, "article.html", allowed);
   const height = () => page.evaluate(() => document.body.scrollHeight);
@@ -45,7 +45,7 @@ test("article keeps its height while script and program load", long, async ({ pa
   expect(requested.filter((file) => file.endsWith(".wasm"))).toHaveLength(1);
 });
 
-test("cluster fills the height that the page sets", long, async ({ page }) => {
+test("cluster fills the height that the page sets", async ({ page }) => {
   await open(page, "slides.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -53,7 +53,7 @@ test("cluster fills the height that the page sets", long, async ({ page }) => {
   expect(inner).toEqual(outer);
 });
 
-test("first cluster of a German page has a German caption", long, async ({ page }) => {
+test("first cluster of a German page has a German caption", async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.evaluate(() => (document.documentElement.lang = "de"));
@@ -63,7 +63,7 @@ test("first cluster of a German page has a German caption", long, async ({ page 
   await expect(first.locator(".says")).toHaveText(/Knoten/);
 });
 
-test("caption names a program that did not load, and the next click loads it", long, async ({ page }) => {
+test("caption names a program that did not load, and the next click loads it", async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.route("**/*.wasm", (route) => route.abort(), { times: 1 });
@@ -74,7 +74,7 @@ test("caption names a program that did not load, and the next click loads it", l
   await expect(first.locator("[data-node]")).toHaveCount(5);
 });
 
-test("cluster can be paused before it is in the page", long, async ({ page }) => {
+test("cluster can be paused before it is in the page", async ({ page }) => {
   await open(page, "article.html");
   const playing = await page.evaluate(async () => {
     const cluster = document.createElement("raft-cluster");
@@ -87,7 +87,7 @@ test("cluster can be paused before it is in the page", long, async ({ page }) =>
   await expect(page.locator("raft-cluster").first().locator(".play")).toHaveText("Play");
 });
 
-test("methods and clicks change the cluster, and events report it", long, async ({ page }) => {
+test("methods and clicks change the cluster, and events report it", async ({ page }) => {
   await open(page, "article.html");
   const seen = await page.evaluate(async () => {
     const cluster = document.querySelector("raft-cluster")!;
@@ -114,7 +114,7 @@ test("methods and clicks change the cluster, and events report it", long, async 
   await expect(first.locator("[data-node][data-state=stopped]")).toHaveCount(0);
 });
 
-test("a cluster outside the window draws no frames", long, async ({ page }) => {
+test("a cluster outside the window draws no frames", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -128,7 +128,7 @@ test("a cluster outside the window draws no frames", long, async ({ page }) => {
 });
 
 for (const device of ["mouse", "keyboard"])
-  test(`a lesson shows its own text, has its own speed, and waits at a question for the ${device}`, long, async ({ page }) => {
+  test(`a lesson shows its own text, has its own speed, and waits at a question for the ${device}`, async ({ page }) => {
     await open(page, "article.html");
     const lesson = `chapter: mine
 title: Mine
@@ -161,7 +161,7 @@ done: There is a leader.
     await expect(first.locator(".says")).toHaveText("There is a leader.");
   });
 
-test("the number of nodes can be set as a property, as React and Vue do", long, async ({ page }) => {
+test("the number of nodes can be set as a property, as React and Vue do", async ({ page }) => {
   await open(page, "article.html");
   const nodes = await page.evaluate(async () => {
     const cluster = document.createElement("raft-cluster");
@@ -173,7 +173,7 @@ test("the number of nodes can be set as a property, as React and Vue do", long, 
   expect(nodes).toBe(3);
 });
 
-test("changed attributes load the cluster again, once for all of them", long, async ({ page }) => {
+test("changed attributes load the cluster again, once for all of them", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -192,7 +192,7 @@ test("changed attributes load the cluster again, once for all of them", long, as
   await expect(first.locator(".play")).toBeHidden();
 });
 
-test("a wrong attribute shows its error, and a right one after it shows a cluster", long, async ({ page }) => {
+test("a wrong attribute shows its error, and a right one after it shows a cluster", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -203,7 +203,7 @@ test("a wrong attribute shows its error, and a right one after it shows a cluste
   await expect(first.locator("[data-node]")).toHaveCount(5);
 });
 
-test("a lesson that arrives late does not replace the run that was set after it", long, async ({ page }) => {
+test("a lesson that arrives late does not replace the run that was set after it", async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html");
   await page.route("**/late.txt", (route) => allowed.then(() => route.fulfill({ status: 404 })));
@@ -223,7 +223,7 @@ test("a lesson that arrives late does not replace the run that was set after it"
   await expect(first.locator("[data-node]")).toHaveCount(3);
 });
 
-test("setWasmUrl loads the module from another address", long, async ({ page }) => {
+test("setWasmUrl loads the module from another address", async ({ page }) => {
   const requested = await open(page, "examples.css");
   await page.route("**/assets/moved.wasm", (route) =>
     route.fulfill({ body: readFileSync(new URL("package/program/raftarium_bg.wasm", ROOT)), contentType: TYPES["wasm"] }));
@@ -236,7 +236,7 @@ test("setWasmUrl loads the module from another address", long, async ({ page }) 
   expect(requested.filter((file) => file.endsWith(".wasm"))).toEqual([]);
 });
 
-test("the picture fills its place in a scaled slide", long, async ({ page }) => {
+test("the picture fills its place in a scaled slide", async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.evaluate(() => (document.body.style.transform = "scale(0.5)"));
@@ -248,7 +248,7 @@ test("the picture fills its place in a scaled slide", long, async ({ page }) => 
   expect(picture!.height).toBeCloseTo(stage!.height, 0);
 });
 
-test("the theme follows the colour of the text around the element", long, async ({ page }) => {
+test("the theme follows the colour of the text around the element", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -258,7 +258,7 @@ test("the theme follows the colour of the text around the element", long, async 
   }
 });
 
-test("arrow keys lead to every node", long, async ({ page }) => {
+test("arrow keys lead to every node", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await first.locator("[data-node=A]").focus();
@@ -268,7 +268,7 @@ test("arrow keys lead to every node", long, async ({ page }) => {
 });
 
 for (const device of ["mouse", "keyboard"])
-  test(`buttons, nodes and links act on the cluster with the ${device}`, long, async ({ page }) => {
+  test(`buttons, nodes and links act on the cluster with the ${device}`, async ({ page }) => {
     await open(page, "article.html");
     const press = async (control: Locator) => {
       if (device === "mouse") return control.click();
@@ -310,7 +310,7 @@ async function withAttribute(page: Page, name: string, value: string): Promise<L
   return first;
 }
 
-test("a lesson has answer buttons, a verdict, exercises and Back", long, async ({ page }) => {
+test("a lesson has answer buttons, a verdict, exercises and Back", async ({ page }) => {
   await open(page, "article.html");
   await page.route("**/mine.txt", (route) => route.fulfill({ body: Buffer.from(`\ufeff${LESSON}`, "utf16le") }));
   const first = await withAttribute(page, "lesson", "mine.txt");
@@ -341,7 +341,7 @@ test("a lesson has answer buttons, a verdict, exercises and Back", long, async (
   await expect(first.locator(".next")).toBeHidden();
 });
 
-test("links to a lesson and to the tour open their step", long, async ({ page }) => {
+test("links to a lesson and to the tour open their step", async ({ page }) => {
   await open(page, "article.html");
   const first = await withAttribute(page, "lesson", `https://example.org/#${linkTo(LESSON)}&stop=stops`);
   await expect(first.locator(".why")).toHaveText("Stop a follower.");
@@ -361,7 +361,7 @@ test("links to a lesson and to the tour open their step", long, async ({ page })
   await expect(first.locator(".back")).toBeHidden();
 });
 
-test("cluster starts from the logs of an address or a lesson, and names the fault of a bad table", long, async ({ page }) => {
+test("cluster starts from the logs of an address or a lesson, and names the fault of a bad table", async ({ page }) => {
   await open(page, "article.html");
   await withAttribute(page, "autoplay", "0");
   const first = await withAttribute(page, "run", "https://example.net/#logs/my%20node:1,1,4/1,1/-");
@@ -376,7 +376,7 @@ test("cluster starts from the logs of an address or a lesson, and names the faul
   await expect(first.locator(".says")).toContainText("Line 2: the term falls");
 });
 
-test("client keeps writing with the attribute, until a script ends that", long, async ({ page }) => {
+test("client keeps writing with the attribute, until a script ends that", async ({ page }) => {
   await open(page, "article.html");
   const first = await withAttribute(page, "writing", "1");
   const [during, after] = await first.evaluate(async (element) => {

@@ -84,7 +84,7 @@ test("theme and language in the URL override stored settings, and the frame stor
   await page.keyboard.press("-");
   await page.keyboard.press(" ");
   await page.evaluate(() => dispatchEvent(new Event("pagehide")));
-  await page.waitForFunction(() => (window as unknown as { unchanged(): boolean }).unchanged());
+  await page.waitForFunction(() => (window as unknown as { unchanged(): boolean }).unchanged(), null, { polling: 20 });
 });
 
 test("frame reports invalid options in its URL", async ({ lab, page }) => {

@@ -60,8 +60,10 @@ test("the page stops the leader for a visitor who only watches, and each invitat
   await expect(lab.command("try-stop")).toHaveText("Restart D");
   await lab.command("try-stop").click();
   await expect(lab.node("D")).toHaveAttribute("data-state", "running");
+  await expect(lab.command("try-cut")).toBeEnabled();
   await lab.command("try-cut").click();
   await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(1);
+  await expect(lab.command("try-send")).toBeEnabled();
   await lab.command("try-send").click();
   await expect(invitation(lab)).toContainText("The tour explains");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");

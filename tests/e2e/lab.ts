@@ -3,8 +3,9 @@
 // Nodes are `[data-node]`, links `[data-link]`, controls `[data-command]`. These attributes exist for the tests, next to
 // the roles and labels for people.
 import { readFile } from "node:fs/promises";
-import { expect, test as base, type CDPSession, type Locator, type Page } from "@playwright/test";
-import { letFramesPass, settle } from "./waits.ts";
+import { test as base, type CDPSession, type Locator, type Page } from "@playwright/test";
+import { ALONE, expect, ownClock, useRealTime } from "./clock.ts";
+import { defineSettled, letFramesPass, settle } from "./waits.ts";
 
 export { expect };
 
@@ -228,12 +229,7 @@ export class Lab {
         for (let step = 0; step < 1000; step++) {
           if (document.querySelector(there) && !(gone && document.querySelector(gone))) return true;
           document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
-          // After 16 ms of work, yew continues in a later task. So it has handled the key only once a task was shorter.
-          for (let tasks = 0, took = Infinity; took >= 15 && tasks < 50; tasks++) {
-            const begin = performance.now();
-            await new Promise((done) => setTimeout(done));
-            took = performance.now() - begin;
-          }
+          await settled();
         }
         return false;
       },
@@ -247,12 +243,11 @@ export class Lab {
     const played = await this.page.evaluate(async (milliseconds) => {
       const clock = () => Number.parseFloat(document.querySelector("[data-clock]")?.textContent?.replaceAll(",", "") ?? "") * 1000;
       const space = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: " ", bubbles: true }));
-      const frame = () => new Promise((done) => requestAnimationFrame(done));
       const begin = clock();
       space();
-      for (let frames = 0; frames < 2_000 && clock() - begin < milliseconds; frames++) await frame();
+      for (let frames = 0; frames < 2_000 && clock() - begin < milliseconds; frames++) await nextFrame();
       space();
-      await frame();
+      await nextFrame();
       return clock() - begin;
     }, milliseconds);
     await settle(this.page);
@@ -369,7 +364,7 @@ export async function drop(lab: Lab, files: { name: string; content: string; byt
   await expect(lab.page.locator("[data-drop]")).toHaveCount(0);
 }
 
-const TAGS = ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"];
+const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 
 /** The axe rules whose result depends on the theme. */
 const COLOURS = ["color-contrast", "link-in-text-block"];
@@ -397,7 +392,7 @@ export async function findingsInTheme(lab: Lab, theme: (typeof THEMES)[number], 
   await lab.page.evaluate((theme) => void (document.documentElement.dataset.theme = theme), theme);
   // Wait for colour transitions, but at most two seconds: Firefox reports some invisible ones as running forever.
   await lab.page
-    .waitForFunction(() => document.getAnimations().every((one) => !(one instanceof CSSTransition) || one.playState !== "running"), null, { timeout: 2_000 })
+    .waitForFunction(() => document.getAnimations().every((one) => !(one instanceof CSSTransition) || one.playState !== "running"), null, { timeout: 2_000, polling: 20 })
     .catch(() => undefined);
   if (picture) await lab.page.screenshot({ path: `results/screens/${picture}.png` });
   const rules = theme === "dark" ? COLOURS : undefined;
@@ -491,7 +486,7 @@ export interface Complaints {
 
 /**
  * A test with a lab. It fails if the page logs an error to the console, throws one, or violates its content security
- * policy, unless the test expects complaints.
+ * policy, unless the test expects complaints. It owns the page's clock (clock.ts), unless it runs alone or has the tag `@realtime`.
  */
 export const test = base.extend<{ lab: Lab; complaints: Complaints }>({
   complaints: [
@@ -518,6 +513,11 @@ export const test = base.extend<{ lab: Lab; complaints: Complaints }>({
     },
     { auto: true },
   ],
+  context: async ({ context }, use, { file, tags }) => {
+    await defineSettled(context);
+    await (tags.includes("@realtime") || ALONE.test([file, ...tags].join(" ")) ? useRealTime(context) : ownClock(context));
+    await use(context);
+  },
   page: async ({ page, browserName }, use) => {
     // No screenshots in Firefox: Playwright adds a style to the page before each one, and the page's policy blocks it.
     if (browserName === "firefox") page.screenshot = () => Promise.resolve(Buffer.alloc(0));

@@ -24,7 +24,7 @@ for (let number = 0; number < CASES; number++) {
     for (const place of [...opening(language), ...places({ compact, query: `&nodes=${nodes}&lang=${language}` })]) {
       await place.go(lab);
       // The stage follows a panel's size in the next frame.
-      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => setTimeout(done))));
+      await page.evaluate(() => nextFrame().then(settled));
       const { faults, count } = await page.evaluate(crowding);
       expect(count, `number of texts in ${place.name}`).toBeGreaterThan(2);
       faults.push(...(await page.evaluate(misalignment)));

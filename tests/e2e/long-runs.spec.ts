@@ -20,7 +20,7 @@ const ASKS = ["commit", "role", "members"] as const;
 function responseTime(page: Page, input: () => Promise<void>): Promise<number> {
   return threadTime(page, async () => {
     await input();
-    await page.evaluate(() => new Promise(requestAnimationFrame));
+    await page.evaluate(() => nextFrame());
   });
 }
 

@@ -1,6 +1,7 @@
 // How the browser tests run. `cargo xtask test --only e2e` serves the page and passes its address.
 import { availableParallelism } from "node:os";
 import { defineConfig } from "@playwright/test";
+import { ALONE, TIMEOUT } from "./clock.ts";
 
 const url = process.env.RAFTARIUM_URL;
 if (!url) throw new Error("RAFTARIUM_URL is not set: run `cargo xtask test --only e2e`, which serves the page and sets it");
@@ -31,9 +32,6 @@ const firefox = {
 } as const;
 const engine = process.env.RAFTARIUM_ENGINE === "firefox" ? firefox : chromium;
 
-// Tests that measure time or need an idle machine: with other pages running, their results would mean nothing.
-// Playwright matches the pattern against a test's file, title and tags.
-const ALONE = /@measure|@alone|\b(idle|offline|search)\.spec/;
 // Tests that take too long to run for every change. They have their own stages.
 const LONG = /@long/;
 const MEASURE = /@measure/;
@@ -59,7 +57,7 @@ export default defineConfig({
   grep: only,
   grepInvert: left.length > 0 ? left : undefined,
   // Pages that run in parallel slow each other down.
-  expect: { timeout: together ? 20_000 : 10_000 },
+  expect: { timeout: together ? TIMEOUT : TIMEOUT / 2 },
   use: {
     baseURL: url,
     viewport: { width: 1280, height: 720 },

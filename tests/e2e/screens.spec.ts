@@ -67,7 +67,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await drop(lab, [{ name: "a.json", content: await readFile(new URL("broken.json", import.meta.url), "utf8") }]);
     await expect(page.locator('[data-law][data-state="broken"]')).toBeVisible();
     // Wait until everything has faded in.
-    await page.waitForFunction(() => document.getAnimations().every(({ playState }) => playState !== "running"));
+    await page.waitForFunction(() => document.getAnimations().every(({ playState }) => playState !== "running"), null, { polling: 20 });
     await look(lab, name("law-broken"), 5);
     await page.keyboard.press("Escape");
     await look(lab, name("broken"), 5);

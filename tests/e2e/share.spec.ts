@@ -118,7 +118,7 @@ for (const theme of ["light", "dark"] as const) {
     await page.keyboard.press("Escape");
     await settle(page);
     // Wait for the colour transitions to end.
-    await page.waitForFunction(() => document.getAnimations().length === 0);
+    await page.waitForFunction(() => document.getAnimations().length === 0, null, { polling: 20 });
     const stage = await page.evaluate(() => ({
       discs: [...document.querySelectorAll("[data-disc]")].map((disc) => getComputedStyle(disc).fill),
       paper: getComputedStyle(document.body).backgroundColor,

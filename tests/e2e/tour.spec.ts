@@ -38,7 +38,7 @@ test("on a phone, a newcomer can take the tour or show all controls", long, asyn
   await expect(lab.command("sheet-feed")).toBeVisible();
 });
 
-test("first-time visitors see a message within four seconds", async ({ page }) => {
+test("first-time visitors see a message within four seconds @realtime", async ({ page }) => {
   // The simulated clock decides, so that a busy machine does not. It runs at a fiftieth of real time.
   await page.addInitScript(() => {
     let start = Number.NaN;
@@ -313,7 +313,7 @@ test.describe("with reduced motion", () => {
       const views = new Set([view()]);
       const watch = async () => {
         for (let after = 0; after < 30; after += document.querySelector('[data-stop="cut-off"]') ? 0 : 1) {
-          await new Promise((done) => requestAnimationFrame(done));
+          await nextFrame();
           views.add(view());
         }
         return [...views];

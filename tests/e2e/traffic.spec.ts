@@ -87,7 +87,7 @@ test("the board slides after a growing log, rests while paused, and jumps with r
   const slides = () =>
     page.locator(".board").evaluate(async (board) => {
       const fold = () => board.querySelector(".headings > .index")?.textContent;
-      for (const before = fold(); fold() === before; ) await new Promise(requestAnimationFrame);
+      for (const before = fold(); fold() === before; ) await nextFrame();
       const cell = board.querySelector("[data-index]:not([data-quiet])")!;
       return Number.parseFloat(getComputedStyle(cell.parentElement!).translate) > 0;
     });

@@ -1,5 +1,5 @@
 // Waits that count the page's own turns, so that they last longer on a slow machine.
-import type { FrameLocator, Page } from "@playwright/test";
+import type { BrowserContext, FrameLocator, Page } from "@playwright/test";
 
 declare global {
   /** `settle`, for code that runs in the page. It exists after `defineSettled`. */
@@ -18,7 +18,7 @@ async function shortTurn(): Promise<void> {
 /** Waits until the page has handled all input so far. Call it before reading a value that no retrying assertion can wait for. */
 export const settle = (page: Page): Promise<void> => page.evaluate(shortTurn);
 
-export async function defineSettled(page: Page): Promise<void> {
+export async function defineSettled(page: Page | BrowserContext): Promise<void> {
   await page.addInitScript(`globalThis.settled = ${shortTurn}`);
 }
 
@@ -28,6 +28,6 @@ export async function defineSettled(page: Page): Promise<void> {
  */
 export async function letFramesPass(page: Page | FrameLocator, count: number): Promise<void> {
   await page.locator(":root").evaluate(async (_, count) => {
-    for (let frame = 0; frame < count; frame++) await new Promise(requestAnimationFrame);
+    for (let frame = 0; frame < count; frame++) await nextFrame();
   }, count);
 }
