@@ -1077,6 +1077,13 @@ const AREAS: Record<string, Checks> = {
         await shows(page, `[data-link="A-B"][data-cut="${cut}"]`);
       }
     },
+    "watch-election": async ({ user, page }) => {
+      await page.setViewportSize(PHONE);
+      await visit(page, "logs/1,2/1/1");
+      await user.press("who-can-win");
+      await user.press("watch-election");
+      await shows(page, "[data-sheet]", 0);
+    },
   },
 };
 
@@ -1151,7 +1158,36 @@ async function openSteady(lab: Lab): Promise<void> {
   await shows(lab.page, node("A", LEADS));
 }
 
-for (const [device, UserOfDevice] of [["mouse", MouseUser], ["keyboard", KeyboardUser]] as const)
+/** Fails if a control leaves the focus on the body, or on something hidden or disabled. Only a shortcut may start without a focus. */
+class FocusedUser extends KeyboardUser {
+  override press = this.checked(super.press);
+  override slide = this.checked(super.slide);
+  override write = this.checked(super.write);
+  override choose = this.checked(super.choose);
+  override operate = this.checked(super.operate);
+
+  private checked<Args extends [string, ...unknown[]], Result>(act: (...args: Args) => Promise<Result>) {
+    return async (...args: Args) => {
+      const watch = await this.page.evaluateHandle(() => {
+        const watch = { hadFocus: false, end: new AbortController() };
+        addEventListener("keydown", ({ target }) => (watch.hadFocus = target !== document.body), { capture: true, signal: watch.end.signal });
+        return watch;
+      });
+      const result = await act.apply(this, args);
+      const lostOn = await watch.evaluate(async ({ hadFocus, end }) => {
+        end.abort();
+        await settled();
+        const focused = document.activeElement!;
+        const isLost = focused.matches("body, :disabled") || !focused.checkVisibility({ visibilityProperty: true });
+        return hadFocus && isLost ? focused.outerHTML.slice(0, 80) : undefined;
+      });
+      expect.soft(lostOn, `the focus is lost after ${args[0]}`).toBeUndefined();
+      return result;
+    };
+  }
+}
+
+for (const [device, UserOfDevice] of [["mouse", MouseUser], ["keyboard", FocusedUser]] as const)
   for (const [area, checks] of Object.entries({ ...AREAS, ...OTHER_PAGES }))
     test(`${area}: each control works with the ${device} @chromium`, daily(!LONG.includes(area)), async ({ lab, page, complaints }) => {
       test.slow();
@@ -1174,10 +1210,18 @@ for (const [device, UserOfDevice] of [["mouse", MouseUser], ["keyboard", Keyboar
 
 test("every command and every named control in the source has a check", () => {
   const source = new URL("../../web/src/", import.meta.url);
-  const named = readdirSync(source, { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".rs"))
-    .flatMap((file) => [...readFileSync(new URL(file, source), "utf8").matchAll(/(data-command|data-field|<Dial name|<Switch name|<TextField name)="([\w-]+)"/g)])
-    .map(([, kind, name]) => (/field/i.test(kind!) ? `field:${name}` : name!))
+  const read = (file: string) => readFileSync(new URL(file, source), "utf8");
+  const code = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".rs")).map(read).join("\n");
+  // Each component of this file puts its `name` into one of the two attributes.
+  const widgets = [...read("ui/widgets.rs").matchAll(/#\[component\]\s+pub fn (\w+)[^]*?data-(command|field)=\{props\.name\}/g)];
+  expect(widgets.length, "widgets").toBeGreaterThanOrEqual(3);
+  const kinds = [["data-command", "command"], ["data-field", "field"], ...widgets.map(([, widget, kind]) => [`<${widget}\\s+name`, kind])];
+  const named = kinds
+    .flatMap(([pattern, kind]) => {
+      const names = [...code.matchAll(new RegExp(`${pattern}="([\\w-]+)"`, "g"))].map(([, name]) => name!);
+      expect(names, `controls found by ${pattern}`).not.toEqual([]);
+      return names.map((name) => (kind === "field" ? `field:${name}` : name));
+    })
     // Groups of controls.
     .filter((name) => !["size", "field:language"].includes(name));
   expect(COMMANDS.size).toBeGreaterThan(90);

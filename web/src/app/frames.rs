@@ -71,6 +71,8 @@ impl App {
             self.frames.last_clock = millis;
         }
         self.paint(updates_clock);
+        // A message that has arrived, or an entry that was folded away, may have had the focus.
+        self.listeners.focus.restore();
         self.sharing
             .export
             .record_frame(millis, &self.lab, &self.stage, self.preferences.motion);

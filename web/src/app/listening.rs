@@ -8,6 +8,7 @@ use crate::features::menu::state::{self as menu, VERSION_EVENT};
 use crate::features::request::Request;
 use crate::features::share::import;
 use crate::ui::blur;
+use crate::ui::focus::FocusKeeper;
 use web_sys::{DragEvent, Event, KeyboardEvent};
 use yew::prelude::*;
 
@@ -15,6 +16,7 @@ use yew::prelude::*;
 pub(crate) struct Listeners {
     /// Watches the size of the stage, once it is rendered.
     pub(super) stage_size: Option<SizeObserver>,
+    pub(super) focus: FocusKeeper,
     _keys: Listener<KeyboardEvent>,
     _drags: [Listener<DragEvent>; 3],
     _others: Vec<Listener<Event>>,
@@ -99,6 +101,7 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
     ];
     Listeners {
         stage_size: None,
+        focus: FocusKeeper::listen(),
         _drags: drags,
         _keys: Listener::new(&window, "keydown", keys),
         _others: others,

@@ -275,6 +275,7 @@ impl Component for App {
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
         crate::ui::widgets::blur_disabled_control();
+        self.listeners.focus.restore();
     }
 }
 

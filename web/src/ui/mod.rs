@@ -2,6 +2,7 @@
 
 pub mod blur;
 pub mod dialogs;
+pub mod focus;
 pub mod format;
 pub mod geometry;
 pub mod icons;
