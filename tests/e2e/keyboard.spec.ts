@@ -1,5 +1,5 @@
 // Accessibility of the crash page, and use of the page by keyboard alone. screens.spec.ts and places.spec.ts run axe on all other states.
-import { expect, findingsInBothThemes, long, test } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, long, test } from "./lab.ts";
 
 test("the crash page passes axe", long, async ({ lab, page }) => {
   await lab.open();
@@ -16,6 +16,35 @@ test("a node can be stopped by keyboard alone", async ({ lab, page }) => {
   await lab.node("C").focus();
   await page.keyboard.press("Enter");
   await expect(lab.node("C")).toHaveAttribute("data-state", "stopped");
+});
+
+test("the focus stays on the page when its control goes away, and Tab continues from there", async ({ lab, page }) => {
+  await page.goto("./#challenges");
+  await page.locator('[data-begin="elect-c"]').press("Enter");
+  await expect(page.locator("#stage")).toBeFocused();
+  await lab.nodeCommand("C", "time-out");
+  await lab.command("course-undo").press("Enter");
+  await expect(page.locator(".course-buttons")).toBeFocused();
+  await page.keyboard.press("Tab");
+  await expect(lab.command("course-run")).toBeFocused();
+});
+
+test("the focus stays on the page when a phone's sheet closes for a proof", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("./#logs/1,2/1/1");
+  await lab.command("who-can-win").press("Enter");
+  await lab.command("watch-election").press("Enter");
+  await expect(page.locator("#stage")).toBeFocused();
+});
+
+test("the names of entries, nodes and messages contain what they show", async ({ lab, page }) => {
+  await lab.open({ seed: "2a" });
+  await lab.pause();
+  for (const shown of [".ballot text", "[data-log] [data-index]", '.message[data-cargo="uncommitted"]']) {
+    await lab.stepUntil(shown);
+    expect(await findings(lab, ["label-content-name-mismatch"]), shown).toEqual([]);
+  }
+  await expect(page.locator("[data-log] [data-index]").first()).toHaveAccessibleName(/^start 1\. Entry 1 of term 1: /);
 });
 
 test("the theme is kept after a reload", async ({ lab, page }) => {

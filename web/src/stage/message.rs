@@ -10,7 +10,7 @@ use crate::stage::crowd::{MessageBatches, OPACITY_STEPS, class_of, opacity};
 use crate::stage::layout::Layout;
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::{MessageMark, Payload, Scene, Shape, hue};
-use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, visible_label};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
 use raft_lessons::Sign;
@@ -276,6 +276,7 @@ impl MessageSvg {
             return;
         }
         self.payload = payload.map(|(payload, previous)| (payload.clone(), previous));
+        self.description.forget();
         self.look.forget();
         let corners = match (way(mark, layout), payload) {
             (Some([begins, ends]), Some((payload, _))) => arrowhead(begins, ends, width(payload)),
@@ -364,8 +365,12 @@ impl MessageSvg {
                 || description.clone(),
                 |why| i18n::lost_message(&description, why),
             );
-            set(&self.group, "aria-label", &description);
             self.title.set_text_content(Some(&description));
+            let name = match self.payload {
+                Some(_) => format!("{description}: {}", visible_label(&self.group)),
+                None => description,
+            };
+            set(&self.group, "aria-label", &name);
         }
     }
 }

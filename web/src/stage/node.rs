@@ -7,6 +7,7 @@ use crate::stage::layout::{LabelDetail, Layout, Position, count_as_f64, crown_sc
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
 use crate::stage::svg::{
     LastDrawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
+    visible_label,
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, push_decimal};
@@ -197,6 +198,7 @@ impl NodeSvg {
         let text = value.and_then(|(key, value)| Some(format!("{key}={}", value?)));
         if self.shown_value.changes_to(text.clone()) {
             self.write_value(text.as_deref());
+            self.aria_label.forget();
         }
     }
 
@@ -250,38 +252,6 @@ impl NodeSvg {
             set(&self.label_group, "data-state", mark.running.word());
             set(&self.label_group, "data-role", role_name(mark.role));
         }
-        let is_absent = matches!(mark.fact, Fact::Silent(_) | Fact::NoTape);
-        if self.aria_label.changes_to((
-            mark.role,
-            mark.running,
-            mark.membership,
-            mark.term,
-            mark.value,
-            is_absent,
-        )) {
-            set_flag(&self.group, "data-absent", is_absent);
-            set_flag(&self.label_group, "data-absent", is_absent);
-            let mut status = match mark.running {
-                Running::Stopped => i18n::STOPPED.to_owned(),
-                Running::Paused => i18n::paused(i18n::role(mark.role)),
-                Running::Running => i18n::role(mark.role).to_owned(),
-            };
-            let member = match mark.membership {
-                Membership::Voter => None,
-                Membership::Learner => Some(i18n::LEARNER),
-                Membership::Outside => Some(i18n::OUTSIDE),
-            };
-            if let Some(member) = member {
-                status.push_str(", ");
-                status.push_str(&member);
-            }
-            if is_absent {
-                status.push_str(", ");
-                status.push_str(&i18n::live::DOES_NOT_ANSWER);
-            }
-            let aria_label = i18n::node_label(node_name(mark.id), &status, mark.term, mark.value);
-            set(&self.group, "aria-label", &aria_label);
-        }
         if self.selected.changes_to(selected) {
             set_flag(&self.group, "data-selected", selected);
             set(
@@ -312,8 +282,50 @@ impl NodeSvg {
             };
             self.write_label(&label_text);
             self.paint_ballot(mark.fact);
+            self.aria_label.forget();
         }
+        self.describe(mark);
         is_key_event && can_pulse
+    }
+
+    fn describe(&mut self, mark: &NodeMark) {
+        let is_absent = matches!(mark.fact, Fact::Silent(_) | Fact::NoTape);
+        if self.aria_label.changes_to((
+            mark.role,
+            mark.running,
+            mark.membership,
+            mark.term,
+            mark.value,
+            is_absent,
+        )) {
+            set_flag(&self.group, "data-absent", is_absent);
+            set_flag(&self.label_group, "data-absent", is_absent);
+            let mut status = match mark.running {
+                Running::Stopped => i18n::STOPPED.to_owned(),
+                Running::Paused => i18n::paused(i18n::role(mark.role)),
+                Running::Running => i18n::role(mark.role).to_owned(),
+            };
+            let member = match mark.membership {
+                Membership::Voter => None,
+                Membership::Learner => Some(i18n::LEARNER),
+                Membership::Outside => Some(i18n::OUTSIDE),
+            };
+            if let Some(member) = member {
+                status.push_str(", ");
+                status.push_str(&member);
+            }
+            if is_absent {
+                status.push_str(", ");
+                status.push_str(&i18n::live::DOES_NOT_ANSWER);
+            }
+            let mut aria_label = i18n::node_label(node_name(mark.id), &status, mark.term, mark.value);
+            // The disc may also show a value or a ballot.
+            let visible = visible_label(&self.group);
+            if visible.contains(' ') {
+                aria_label = format!("{visible}. {aria_label}");
+            }
+            set(&self.group, "aria-label", &aria_label);
+        }
     }
 
     fn write_label(&self, text: &str) {

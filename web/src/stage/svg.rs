@@ -1,6 +1,7 @@
 //! Functions that create SVG elements and change their attributes.
 
 use crate::ui::geometry::{Point, Rect, push_decimal};
+use wasm_bindgen::JsCast;
 use web_sys::{Document, Element};
 
 const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
@@ -23,9 +24,29 @@ pub(crate) fn make(name: &str, class: &str) -> Element {
 
 /// Removes all children of an element.
 pub(crate) fn clear(element: &Element) {
-    while let Some(old) = element.first_element_child() {
-        old.remove();
+    element.set_text_content(None);
+}
+
+/// Returns the texts that a control shows. Its name must contain them, so that people who use voice control can
+/// say what they see (WCAG 2.5.3). Also puts spaces between their elements, which would else read as one word.
+pub(crate) fn visible_label(control: &Element) -> String {
+    let mut label = String::new();
+    let Ok(texts) = control.query_selector_all("text:not(:empty)") else {
+        return label;
+    };
+    for text in (0..texts.length()).filter_map(|at| texts.item(at)) {
+        if !label.is_empty() {
+            label.push(' ');
+            if text
+                .previous_sibling()
+                .is_none_or(|before| before.has_type::<Element>())
+            {
+                let _ = text.unchecked_ref::<Element>().before_with_str_1(" ");
+            }
+        }
+        label += &text.text_content().unwrap_or_default();
     }
+    label
 }
 
 /// Creates an element at the end of `parent`.

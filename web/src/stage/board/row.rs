@@ -9,7 +9,9 @@ use crate::stage::board::signs::{self, CellSvg};
 use crate::stage::board::table::{Cell, Row, RowHeader, Status};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
-use crate::stage::svg::{LastDrawn, add, add_rect, add_text, clear, set, set_flag, set_line, set_number};
+use crate::stage::svg::{
+    LastDrawn, add, add_rect, add_text, clear, set, set_flag, set_line, set_number, visible_label,
+};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
 use raft_sim::{NodeId, letter};
@@ -106,7 +108,8 @@ impl RowSvg {
             }
             shapes.set_status(cell);
             set(&shapes.group, "data-index", &cell.index.to_string());
-            set(&shapes.group, "aria-label", &cell.title);
+            let name = format!("{}. {}", visible_label(&shapes.group), cell.title);
+            set(&shapes.group, "aria-label", &name);
             *drawn = cell.clone();
         }
         self.draw_lag(row, geometry);
