@@ -10,7 +10,7 @@
   let hasFailed = false;
 
   const TOO_OLD =
-    "This browser is too old for Raftarium, which needs Chrome or Edge 114, Firefox 121, Safari 16.5, or a later version.";
+    "This browser is too old for Raftarium, which needs Chrome or Edge 117, Firefox 126, Safari 16.5, or a later version.";
   const NO_WEBASSEMBLY =
     "WebAssembly is switched off in this browser, for example by a lockdown mode. Allow it for this page, or open the page in another browser.";
   const FILE =
@@ -35,7 +35,7 @@
     "This browser does not let the page copy text. The report is below.":
       "Dieser Browser erlaubt der Seite kein Kopieren. Der Bericht steht unten.",
     [TOO_OLD]:
-      "Dieser Browser ist zu alt für Raftarium. Es braucht mindestens Chrome oder Edge 114, Firefox 121 oder Safari 16.5.",
+      "Dieser Browser ist zu alt für Raftarium. Es braucht mindestens Chrome oder Edge 117, Firefox 126 oder Safari 16.5.",
     [NO_WEBASSEMBLY]:
       "WebAssembly ist in diesem Browser abgeschaltet, etwa durch einen Blockierungsmodus. Erlaube es für diese Seite oder öffne sie in einem anderen Browser.",
     [FILE]:
@@ -160,9 +160,10 @@
     fail({ title: "Raftarium has crashed", text: FAILED, report: stack });
   };
 
-  // Looks for what the page needs and older browsers lack: `:has()` (Firefox 121) and nested style rules (Chrome, Safari 16.5).
-  // README.md names the same versions.
-  const isTooOld = () => !(CSS.supports("selector(:has(a))") && CSS.supports("selector(&)"));
+  // What the layout needs and older browsers lack: `subgrid` (Chrome 117), `zoom` (Firefox 126), nested style rules (Safari 16.5)
+  // and `:has()`. README.md names the same versions.
+  const NEEDED = ["(grid-template-rows: subgrid)", "(zoom: 2)", "selector(&)", "selector(:has(a))"];
+  const isTooOld = () => !NEEDED.every((condition) => CSS.supports(condition));
   if (typeof WebAssembly !== "object") fail({ text: NO_WEBASSEMBLY });
   else if (isTooOld()) fail({ text: TOO_OLD });
 })();

@@ -216,6 +216,20 @@ const older: [string, () => void][] = [
     },
   ],
   [
+    "has no subgrid, as Chrome 116",
+    () => {
+      const supports = CSS.supports.bind(CSS);
+      CSS.supports = (condition: string) => !condition.includes("subgrid") && supports(condition);
+    },
+  ],
+  [
+    "has no zoom, as Firefox 125",
+    () => {
+      const supports = CSS.supports.bind(CSS);
+      CSS.supports = (condition: string) => !condition.includes("zoom") && supports(condition);
+    },
+  ],
+  [
     "has no :has(), as Firefox 120",
     () => {
       const supports = CSS.supports.bind(CSS);
@@ -228,8 +242,8 @@ for (const [what, age] of older)
     complaints.expected = true;
     await page.addInitScript(age);
     for (const [language, sentence] of [
-      ["en", "This browser is too old for Raftarium, which needs Chrome or Edge 114, Firefox 121, Safari 16.5, or a later version."],
-      ["de", "Dieser Browser ist zu alt für Raftarium. Es braucht mindestens Chrome oder Edge 114, Firefox 121 oder Safari 16.5."],
+      ["en", "This browser is too old for Raftarium, which needs Chrome or Edge 117, Firefox 126, Safari 16.5, or a later version."],
+      ["de", "Dieser Browser ist zu alt für Raftarium. Es braucht mindestens Chrome oder Edge 117, Firefox 126 oder Safari 16.5."],
     ]) {
       await page.goto(`./?lang=${language}`);
       await expect(page.locator("[data-crash-text]")).toHaveText(sentence);

@@ -80,7 +80,7 @@ mod tests {
                 .lines()
                 .filter(|line| !line.trim().starts_with("//"))
                 .collect();
-            let needed = ["Edge 114", "Firefox 121", "Safari 16.5"];
+            let needed = ["Edge 117", "Firefox 126", "Safari 16.5"];
             assert_eq!(versions(&shown.join("\n")), needed.repeat(times), "{name}");
         }
     }
