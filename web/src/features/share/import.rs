@@ -104,10 +104,10 @@ impl Import {
     }
 
     pub fn view(&self) -> Html {
+        // No `accept`: iOS would grey out the extensions that it does not know, such as `.trace`.
         html! {
             <>
                 <input ref={self.input.clone()} type="file" hidden=true data-field="file"
-                       accept=".json,.raftarium,.txt,.incident,.trace,application/json,text/plain"
                        onchange={self.send.reform(|_: Event| Msg::FileChosen)} />
                 if self.dragged { <p class="drop-here" data-drop="">{ i18n::DROP_HERE }</p> }
             </>
