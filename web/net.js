@@ -78,8 +78,9 @@
       put("title", title);
       put("text", text);
       put("report", [report || text, navigator.userAgent, location.href].join("\n\n"));
-      // A single file has no directory to go to.
-      region.querySelector('[data-command="start-afresh"]').href = location.href.split(/[?#]/)[0];
+      // A single file has no directory to go to. Moodle may name the file in the query: see `with_file` in address.rs.
+      const end = location.pathname.endsWith("/pluginfile.php") ? /[&#]/ : /[?#]/;
+      region.querySelector('[data-command="start-afresh"]').href = location.href.split(end)[0];
       if (recording) offerRecording(region, recording);
       const app = document.getElementById("app");
       if (app) app.inert = true;

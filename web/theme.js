@@ -4,6 +4,19 @@
 "use strict";
 {
   const query = new URLSearchParams(location.search);
+  // Moodle frames an uploaded file as `pluginfile.php/...?embed=1` (mod/resource/locallib.php), and means the whole page. This script
+  // runs first, so it takes that parameter out of the address: for the other scripts, and for a reload at `#tour`.
+  const isMoodleUpload =
+    location.pathname.split("/").includes("pluginfile.php") &&
+    (window.frameElement || {}).id === "resourceobject" &&
+    !location.hash &&
+    [...query.keys()].every((name) => ["embed", "file", "forcedownload"].includes(name));
+  if (isMoodleUpload) {
+    query.delete("embed");
+    const address = new URL(location.href);
+    address.search = query;
+    history.replaceState(null, "", address);
+  }
   const embedded = query.get("embed") === "1";
   const stored = (name) => {
     try {

@@ -3,12 +3,13 @@
 /// Height of the frame in pixels. The frame is as wide as the surrounding text.
 const IFRAME_HEIGHT: u32 = 520;
 
-/// Builds the `<iframe>` element. `page` is the address of this page without query and fragment, `fragment`
-/// the fragment of a link to the run, and `title` the description for screen readers.
+/// Builds the `<iframe>` element. `page` is the address of this page without parameters and fragment,
+/// `fragment` the fragment of a link to the run, and `title` the description for screen readers.
 pub fn code(page: &str, fragment: &str, title: &str) -> String {
     let mut code = String::from("<iframe src=\"");
     push_escaped(&mut code, page);
-    code.push_str("?embed=1#");
+    code.push_str(if page.contains('?') { "&amp;" } else { "?" });
+    code.push_str("embed=1#");
     push_escaped(&mut code, fragment);
     code.push_str("\" title=\"");
     push_escaped(&mut code, title);
