@@ -13,6 +13,8 @@
     "This browser is too old for Raftarium, which needs Chrome or Edge 117, Firefox 126, Safari 16.5, or a later version.";
   const NO_WEBASSEMBLY =
     "WebAssembly is switched off in this browser, for example by a lockdown mode. Allow it for this page, or open the page in another browser.";
+  const FORBIDDEN =
+    "The server of this page forbids WebAssembly. Ask whoever published the page to add 'wasm-unsafe-eval' to script-src in the server's content security policy.";
   const FILE =
     "This page was opened as a file, and browsers do not load programs from files. Serve its directory with any web server and open the address of that server. Or make a page that needs none: raftarium site --single-file raft.html";
   const NOT_ARRIVED =
@@ -38,6 +40,8 @@
       "Dieser Browser ist zu alt für Raftarium. Es braucht mindestens Chrome oder Edge 117, Firefox 126 oder Safari 16.5.",
     [NO_WEBASSEMBLY]:
       "WebAssembly ist in diesem Browser abgeschaltet, etwa durch einen Blockierungsmodus. Erlaube es für diese Seite oder öffne sie in einem anderen Browser.",
+    [FORBIDDEN]:
+      "Der Server dieser Seite verbietet WebAssembly. Bitte den Betreiber, in der Content Security Policy des Servers 'wasm-unsafe-eval' zu script-src hinzuzufügen.",
     [FILE]:
       "Diese Seite wurde als Datei geöffnet, und aus Dateien laden Browser keine Programme. Stelle ihr Verzeichnis mit einem Webserver bereit und öffne dessen Adresse. Oder erzeuge eine Seite, die keinen braucht: raftarium site --single-file raft.html",
     [NOT_ARRIVED]:
@@ -50,8 +54,8 @@
   };
   const translate = (words) => (document.documentElement.lang === "de" && german[words]) || words;
 
-  // What an error that ended the start means. The digests have been checked: a program that does not compile is too new for
-  // this browser.
+  // What an error that ended the start means. The digests and the server's policy have been checked: a program that does not
+  // compile is too new for this browser.
   const reason = (error) => {
     const isA = (...kinds) => kinds.some((kind) => error instanceof kind);
     if (isA(WebAssembly.CompileError, WebAssembly.LinkError)) return TOO_OLD;
@@ -167,4 +171,11 @@
   const isTooOld = () => !NEEDED.every((condition) => CSS.supports(condition));
   if (typeof WebAssembly !== "object") fail({ text: NO_WEBASSEMBLY });
   else if (isTooOld()) fail({ text: TOO_OLD });
+  else
+    try {
+      // Every browser can compile the empty module, unless a content security policy forbids it.
+      new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+    } catch (error) {
+      fail({ text: FORBIDDEN, report: String(error) });
+    }
 })();

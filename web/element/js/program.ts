@@ -49,12 +49,24 @@ async function readFile(url: URL): Promise<BufferSource> {
   return fs.readFile(url);
 }
 
+/** Every browser can compile the empty module, unless a content security policy forbids it. */
+function isForbidden(): boolean {
+  try {
+    new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+    return false;
+  } catch {
+    return typeof WebAssembly === "object";
+  }
+}
+
 async function instantiate(): Promise<void> {
   let url: URL | undefined;
   try {
     url = resolveWasmUrl();
     await start({ module_or_path: url.protocol === "file:" ? await readFile(url) : url });
   } catch (error) {
+    if (isForbidden())
+      throw new Error("This page forbids WebAssembly. Add 'wasm-unsafe-eval' to script-src in its content security policy.", { cause: error });
     const reason = error instanceof Error ? error.message : String(error);
     const advice = wasmUrl === undefined ? " If the file is elsewhere, pass its address to setWasmUrl()." : "";
     const file = url ?? wasmUrl ?? "raftarium_bg.wasm";
