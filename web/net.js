@@ -165,10 +165,9 @@
     fail({ title: "Raftarium has crashed", text: FAILED, report: stack });
   };
 
-  // What the layout needs and older browsers lack: `subgrid` (Chrome 117), `zoom` (Firefox 126), nested style rules (Safari 16.5)
-  // and `:has()`. README.md names the same versions.
-  const NEEDED = ["(grid-template-rows: subgrid)", "(zoom: 2)", "selector(&)", "selector(:has(a))"];
-  const isTooOld = () => !NEEDED.every((condition) => CSS.supports(condition));
+  // Looks for what the page cannot do without: `:has()` (Firefox 121) and nested style rules (Chrome, Safari 16.5). The versions
+  // that we name, as README.md does, also have `subgrid` for presentations and `zoom` for large screens.
+  const isTooOld = () => !(CSS.supports("selector(:has(a))") && CSS.supports("selector(&)"));
   if (typeof WebAssembly !== "object") fail({ text: NO_WEBASSEMBLY });
   else if (isTooOld()) fail({ text: TOO_OLD });
   else

@@ -20,7 +20,7 @@ test("the page starts under a sub-path", long, async ({ page }) => {
   expect(new URL(page.url()).pathname).not.toBe("/");
 });
 
-test("WebAssembly file has the MIME type that streaming compilation needs", long, async ({ page }) => {
+test("WebAssembly file has the MIME type that streaming compilation needs", async ({ page }) => {
   const wasm = page.waitForResponse(/_bg\.wasm$/);
   await page.goto("./");
   expect((await wasm).headers()["content-type"]).toBe("application/wasm");
@@ -213,20 +213,6 @@ const older: [string, () => void][] = [
     () => {
       const supports = CSS.supports.bind(CSS);
       CSS.supports = (condition: string) => !condition.includes("&") && supports(condition);
-    },
-  ],
-  [
-    "has no subgrid, as Chrome 116",
-    () => {
-      const supports = CSS.supports.bind(CSS);
-      CSS.supports = (condition: string) => !condition.includes("subgrid") && supports(condition);
-    },
-  ],
-  [
-    "has no zoom, as Firefox 125",
-    () => {
-      const supports = CSS.supports.bind(CSS);
-      CSS.supports = (condition: string) => !condition.includes("zoom") && supports(condition);
     },
   ],
   [
