@@ -81,21 +81,16 @@ async function advance(context: BrowserContext, milliseconds: number): Promise<b
 }
 
 /**
- * Moves the clock until `attempt` succeeds, by at most `timeout`. After that, or once the page has been idle for as long, `finish`
+ * Moves the clock until `holds` returns true, by at most `timeout`. After that, or once the page has been idle for as long, `finish`
  * gets the real time that is left, and gives the verdict.
  */
-async function stepUntil(attempt: () => Promise<unknown>, finish: (timeout?: number) => Promise<unknown>, timeout?: number): Promise<unknown> {
+async function stepUntil(holds: () => Promise<boolean>, finish: (timeout?: number) => Promise<unknown>, timeout?: number): Promise<unknown> {
   if (!owned) return finish(timeout);
   const [context, limit] = [owned, timeout ?? TIMEOUT];
   let [steps, played, idle] = [0, 0, 0];
-  while (played < limit && idle < limit) {
+  while (played < limit && idle < limit && context.pages().length > 0) {
     const begin = Date.now();
-    try {
-      return await attempt();
-    } catch (error) {
-      // Only a failed assertion is a reason to wait.
-      if (!(error as { matcherResult?: unknown }).matcherResult || context.pages().length === 0) throw error;
-    }
+    if (await holds()) return;
     const step = Math.min(STEPS[steps] ?? STEPS.at(-1)!, limit - played);
     if (await advance(context, step)) [steps, played] = [steps + 1, played + step];
     else idle += (await sleep(IDLE_MILLISECONDS), Date.now() - begin);
@@ -121,20 +116,36 @@ function matchers(run: (pick: Pick, args: any[], name: string) => Promise<unknow
   return new Proxy({}, { get });
 }
 
+async function passes(check: () => unknown): Promise<boolean> {
+  try {
+    await check();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function retrying(subject: any, message?: string) {
   return matchers((pick, args, name) => {
     const hasOptions = args.at(-1)?.constructor === Object;
     const [values, options] = hasOptions ? [args.slice(0, -1), args.at(-1)] : [args, {}];
     const assert = (timeout?: number) => pick(base(subject, message))(...values, { ...options, timeout });
-    return stepUntil(name === "toPass" ? async () => subject() : () => assert(1), assert, options.timeout);
+    // Playwright looks at least once, however short the timeout. It does not wait for an ambiguous locator to improve.
+    const holds = () => assert(1).then(() => true, (error) => (error.message.includes("strict mode violation") ? Promise.reject(error) : false));
+    return stepUntil(name === "toPass" ? () => passes(subject) : holds, assert, options.timeout);
   });
 }
 
 function poll(read: () => unknown, given?: string | { message?: string; timeout?: number }) {
   const options = typeof given === "string" ? { message: given } : { ...given };
   return matchers((pick, args) => {
-    const attempt = async () => pick(base(await read()))(...args);
-    return stepUntil(attempt, (timeout) => pick(base.poll(read, { ...options, timeout: timeout && Math.max(timeout, 1_000) }))(...args), options.timeout);
+    const holds = async () => {
+      const value = await read();
+      return passes(() => pick(base(value))(...args));
+    };
+    // With less time, Playwright might not get a value to report.
+    const assert = (timeout?: number) => pick(base.poll(read, { ...options, timeout: timeout && Math.max(timeout, 1_000) }))(...args);
+    return stepUntil(holds, assert, options.timeout);
   });
 }
 

@@ -64,7 +64,7 @@ test("frame stays paused until the user presses play, and its stage ignores clic
   await lab.expectPaused();
 });
 
-test("frame with autoplay starts as soon as it is visible", long, async ({ lab }) => {
+test("frame with autoplay starts as soon as it is visible", async ({ lab }) => {
   await alone(lab, "seed=7&speed=1&autoplay=1&controls=0");
   await lab.leader();
 });
@@ -432,12 +432,12 @@ test("frame opens a step of the tour, stays in its chapter, and links to the cur
   await expect(await opened).toHaveURL(new URL(`./#tour/leader/${await panel.getAttribute("data-stop")}`, page.url()).href);
 });
 
-test("frame lists the errors of a lesson", long, async ({ lab, page }) => {
+test("frame lists the errors of a lesson", async ({ lab, page }) => {
   await alone(lab, `#${linkTo(LESSON.replace("nodes: 3", "nodes: 30"))}`);
   await expect(page.locator('[data-dialog="faults"]')).toContainText("line 4: ");
 });
 
-test("embed code that is copied in a chapter names its step", long, async ({ lab, page }) => {
+test("embed code that is copied in a chapter names its step", async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
   await page.goto("./#tour/leader/votes");
   await expect(page.locator(".course")).toHaveAttribute("data-stop", "votes");

@@ -199,7 +199,7 @@ test("every slider in the settings has a name for screen readers", async ({ lab,
   await expect(settings.getByRole("slider", { name: /./ })).toHaveCount(await settings.getByRole("slider").count());
 });
 
-test("network preset sets all links and disks, and the cluster still elects a leader", long, async ({ lab, page }) => {
+test("network preset sets all links and disks, and the cluster still elects a leader", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "10" });
   await lab.pause();
   await page.locator("body").press("o");

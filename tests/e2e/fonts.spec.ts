@@ -1,6 +1,6 @@
 // The page's own fonts: which characters they contain, when they load, and that the layout does not move.
 import { readdir, readFile } from "node:fs/promises";
-import { expect, long, test } from "./lab.ts";
+import { expect, test } from "./lab.ts";
 
 const FONT = /\.woff2$/;
 const ROOT = new URL("../../", import.meta.url);
@@ -34,7 +34,7 @@ test("Inter has every character that the page uses", async ({ lab, page }) => {
   expect(missing, "run web/fonts/make.py").toEqual([]);
 });
 
-test("the fonts load once, after the program", long, async ({ lab, page }) => {
+test("the fonts load once, after the program", async ({ lab, page }) => {
   await lab.open();
   await page.evaluate(() => document.fonts.ready);
   const loaded = await page.evaluate(() =>

@@ -105,7 +105,7 @@ test("Back goes from a card's run to the gallery, and from there to the unchange
   }
 });
 
-test("a newcomer can open the gallery", long, async ({ lab, page }) => {
+test("a newcomer can open the gallery", async ({ lab, page }) => {
   await page.goto("./");
   await page.locator('[data-place="gallery"]').first().click();
   await expect(list(lab).locator("[data-card]").first()).toBeVisible();
@@ -212,7 +212,7 @@ test("a card explains why it has no search, and compares its run with correct Ra
   await expect(page.locator(".difference dd").first()).toBeVisible();
 });
 
-test("a card's run stays in the lab after the card is closed", long, async ({ lab, page }) => {
+test("a card's run stays in the lab after the card is closed", async ({ lab, page }) => {
   await at(lab, "gallery/double-vote");
   await lab.command("course-take-over").click();
   await expect(panel(lab)).toHaveCount(0);

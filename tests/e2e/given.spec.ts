@@ -1,5 +1,6 @@
 // A teacher types a table of logs, asks about it, and watches the proofs.
 import { expect, findings, type Lab, test, travel } from "./lab.ts";
+import { settle } from "./waits.ts";
 
 const FIGURE_7 = `A: 1 1 1 4 4 5 5 6 6 6 stopped
 B: 1 1 1 4 4 5 5 6 6
@@ -111,7 +112,10 @@ test("undo brings back the table that an example has replaced", async ({ lab, pa
     await expect(field(lab)).toHaveValue(text);
     await expect(lab.nodes()).toHaveCount(nodes);
   }
-  for (const key of ["ArrowLeft", "ArrowLeft", "x", "ControlOrMeta+z", "3"]) await page.keyboard.press(key);
+  for (const key of ["ArrowLeft", "ArrowLeft", "x", "ControlOrMeta+z", "3"]) {
+    await page.keyboard.press(key);
+    await settle(page);
+  }
   await expect(field(lab)).toHaveValue("1 23\n1");
 });
 

@@ -2,6 +2,7 @@
 //
 // The run advances by events, not by the machine's clock, so each action happens at the same point of the run.
 import { type Page } from "@playwright/test";
+import { ownClock } from "./clock.ts";
 import { download } from "./download.ts";
 import { daily, expect, Lab, test } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
@@ -190,6 +191,7 @@ test("mouse, keyboard and touch each produce the same recording @chromium", dail
   const at = { desk: { viewport: { width: 1280, height: 720 } }, phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } };
   const alone = async (name: string, options: (typeof at)["desk"], act: (page: Page) => { hand: Hand; save: () => Promise<void> }) => {
     const context = await browser.newContext({ ...options, serviceWorkers: "block" });
+    await ownClock(context);
     const page = await context.newPage();
     const { hand, save } = act(page);
     runs[name] = await drive(new Lab(page), hand, save);

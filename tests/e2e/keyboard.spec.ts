@@ -1,7 +1,7 @@
 // Accessibility of the crash page, and use of the page by keyboard alone. screens.spec.ts and places.spec.ts run axe on all other states.
-import { expect, findings, findingsInBothThemes, long, test } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
 
-test("the crash page passes axe", long, async ({ lab, page }) => {
+test("the crash page passes axe", async ({ lab, page }) => {
   await lab.open();
   await page.evaluate(() =>
     dispatchEvent(new CustomEvent("raftarium:crash", { detail: { title: "Raftarium has crashed", text: "A test." } })),

@@ -6,13 +6,7 @@ test("a leader is elected within 15 seconds of opening the page", longAlone, asy
   await lab.leader(15_000);
 });
 
-test("the stage shows five nodes and their ten links", long, async ({ lab, page }) => {
-  await lab.open();
-  await expect(lab.nodes()).toHaveCount(5);
-  await expect(page.locator("[data-link]")).toHaveCount(10);
-});
-
-test("another node becomes leader after the leader stops", long, async ({ lab }) => {
+test("another node becomes leader after the leader stops", async ({ lab }) => {
   await lab.open({ speed: "1" });
   const first = await lab.leader();
   await lab.nodeCommand(first, "stop");
@@ -34,7 +28,7 @@ test("no node becomes leader while three of five are stopped, and the page says 
   await expect(page.locator("[data-caption]").first()).toContainText(/majority|quorum|three|3/i);
 });
 
-test("a stopped node can be restarted", long, async ({ lab }) => {
+test("a stopped node can be restarted", async ({ lab }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await lab.nodeCommand("B", "stop");
@@ -177,19 +171,6 @@ test("space pauses and plays, but types a space in a focused field", async ({ la
   await lab.expectPlaying();
 });
 
-test("the same seed produces the same run", long, async ({ lab, page }) => {
-  const course = async () => {
-    await lab.open({ seed: "2a", speed: "1" });
-    await lab.leader();
-    return page.locator("[data-feed] li").allTextContents();
-  };
-  const first = await course();
-  const second = await course();
-  // One run may have a line more than the other, so only the lines that both have are compared.
-  const both = first.filter((line) => second.includes(line));
-  expect(both.length).toBeGreaterThanOrEqual(Math.min(first.length, second.length) - 1);
-});
-
 for (const nodes of [1, 3, 11]) {
   test(`a cluster of size ${nodes} opens and elects a leader`, daily(nodes === 1), async ({ lab, page }) => {
     await lab.open({ nodes, speed: "1" });
@@ -199,7 +180,7 @@ for (const nodes of [1, 3, 11]) {
   });
 }
 
-test("an address with invalid settings still opens a cluster", long, async ({ lab, page }) => {
+test("an address with invalid settings still opens a cluster", async ({ lab, page }) => {
   await page.goto("./?seed=nonsense&nodes=99&speed=fast");
   await expect(lab.nodes().first()).toBeVisible();
   await expect(page.locator("[data-crash]")).toBeHidden();

@@ -273,7 +273,7 @@ test("the flag on the timeline and the laws tab lead to the event that breaks a 
   await expect.poll(() => lab.clock()).toBe("0.484 s");
 });
 
-test("the laws tab shows that all laws hold, with their sections of the paper", long, async ({ lab, page }) => {
+test("the laws tab shows that all laws hold, with their sections of the paper", async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await expect(page.locator('[data-command="tab-laws"]')).toHaveAccessibleName("14 invariants hold");

@@ -63,7 +63,7 @@ test("a new node can be added as a learner, promoted, demoted and removed in its
   await expect(page.locator(".notice.mistake")).toHaveCount(0);
 });
 
-test("membership commands are disabled and say why while there is no leader", long, async ({ lab, page }) => {
+test("membership commands are disabled and say why while there is no leader", async ({ lab, page }) => {
   await lab.open({ speed: "1/1000" });
   await lab.pause();
   await lab.inspect("A");

@@ -1,6 +1,6 @@
 // Sharing a run as embed code, a file or a test, and the stage as a picture or a clip.
 import { download } from "./download.ts";
-import { daily, drop, expect, long, test, type Lab } from "./lab.ts";
+import { daily, drop, expect, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 /** How a saved picture looks outside the page: its size, and the colours of its background and of each node. */
@@ -63,7 +63,7 @@ test("the copied embed code is one frame that opens this run at this event", { t
   await expect(inside.locator("[data-clock]").first()).toHaveText(clock ?? "");
 });
 
-test("the embed code is shown in a field when there is no clipboard", long, async ({ lab, page }) => {
+test("the embed code is shown in a field when there is no clipboard", async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
   await arrange(lab);
   await lab.share("copy-embed");
@@ -235,7 +235,7 @@ test("a clip is empty if the simulation never ran", { tag: "@chromium" }, async 
   await expect(page.locator("[data-filming]")).toHaveCount(0);
 });
 
-test("the clip command is unavailable if the browser cannot record", long, async ({ lab, page }) => {
+test("the clip command is unavailable if the browser cannot record", async ({ lab, page }) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, "MediaRecorder"));
   await arrange(lab);
   await lab.command("menu").click();

@@ -28,7 +28,7 @@ test("the first visit offers the tour beside a running cluster, the next one doe
   await expect(page.locator("[data-welcome]")).toHaveCount(0);
 });
 
-test("on a phone, a newcomer can take the tour or show all controls", long, async ({ lab, page }) => {
+test("on a phone, a newcomer can take the tour or show all controls", async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("./");
   await expect(page.locator('[data-door="tour"]')).toBeVisible();
