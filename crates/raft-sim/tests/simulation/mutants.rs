@@ -17,6 +17,7 @@ const MUTANTS_TESTED_ELSEWHERE: [&str; 3] = [
 ];
 
 #[test]
+#[ignore = "needs a minute"]
 fn fault_run_fingerprints_detect_all_mutants_except_three() {
     let fingerprint = |number, mutant: Option<&'static Mutant>| {
         let begun = FaultRun::begin(number, LENGTH, FaultProfile::swarm(number), |settings| {

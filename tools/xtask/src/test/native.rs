@@ -1,5 +1,7 @@
 //! The stages that run Rust tests natively. Up to the second tier, they share the build of plain `cargo test`.
 
+use std::thread;
+
 use anyhow::Result;
 use xshell::Cmd;
 
@@ -55,10 +57,10 @@ fn workspace(filter: &str) -> Result<Cmd<'static>> {
 }
 
 pub(super) fn second() -> Result<()> {
-    run_checked(workspace(&format!(
-        "not ({} | package(xtask))",
-        first_tier_filter()
-    ))?)
+    let tests = workspace(&format!("not ({} | package(xtask))", first_tier_filter()))?;
+    // Many of these tests wait for processes or timers.
+    let threads = 2 * thread::available_parallelism()?.get();
+    run_checked(tests.arg(format!("--test-threads={threads}")))
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
@@ -103,6 +105,11 @@ pub(super) fn etcd() -> Result<()> {
 /// The first tier runs a sample of these tables.
 pub(super) fn tables() -> Result<()> {
     run_checked(workspace("package(raft-sim) & test(/^given::/)")?.args(["--run-ignored", "only"]))
+}
+
+/// The first tier replays a stored run for each rule that can be switched off.
+pub(super) fn mutants() -> Result<()> {
+    run_checked(workspace("package(raft-sim) & test(/^mutants::/)")?.args(["--run-ignored", "only"]))
 }
 
 /// The first tier tests the core with all its features.
@@ -161,7 +168,8 @@ mod tests {
     /// Returns the crates that this selection would build with other features than plain `cargo test` does.
     fn built_twice(selection: &[String]) -> Result<Vec<String>> {
         let tree = |options: &[String]| {
-            cmd!("cargo tree --prefix none --no-dedupe --format '{p} [{f}]' {options...}").read()
+            let text = cmd!("cargo tree --prefix none --format '{p} [{f}]' {options...}").read();
+            text.map(|text| text.replace(" (*)", ""))
         };
         let (selected, all) = (tree(selection)?, tree(&["--workspace".to_owned()])?);
         let differs = |line: &&str| !line.is_empty() && !all.contains(line);
