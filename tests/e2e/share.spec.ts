@@ -1,6 +1,6 @@
 // Sharing a run as embed code, a file or a test, and the stage as a picture or a clip.
 import { download } from "./download.ts";
-import { daily, drop, expect, test, type Lab } from "./lab.ts";
+import { daily, drop, expect, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 /** How a saved picture looks outside the page: its size, and the colours of its background and of each node. */
