@@ -63,7 +63,8 @@ test("first cluster of a German page has a German caption", async ({ page }) => 
   await expect(first.locator(".says")).toHaveText(/Knoten/);
 });
 
-test("caption names a program that did not load, and the next click loads it", async ({ page }) => {
+test("caption names a program that did not load, and the next click loads it", async ({ page, complaints }) => {
+  complaints.expected = true;
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.route("**/*.wasm", (route) => route.abort(), { times: 1 });
@@ -203,7 +204,8 @@ test("a wrong attribute shows its error, and a right one after it shows a cluste
   await expect(first.locator("[data-node]")).toHaveCount(5);
 });
 
-test("a lesson that arrives late does not replace the run that was set after it", async ({ page }) => {
+test("a lesson that arrives late does not replace the run that was set after it", async ({ page, complaints }) => {
+  complaints.expected = true;
   const { allow, allowed } = gate();
   await open(page, "article.html");
   await page.route("**/late.txt", (route) => allowed.then(() => route.fulfill({ status: 404 })));
