@@ -63,7 +63,7 @@ pub(crate) const TRUNK: Tool = Tool {
 /// What `cargo install trunk` gives. It asks for a later rustc than ours, but does not need it.
 const LATEST_TRUNK: Tool = Tool {
     version: "0.22.1",
-    options: "--no-default-features --ignore-rust-version",
+    options: "--no-default-features --features=rustls --ignore-rust-version",
     ..TRUNK
 };
 
