@@ -30,7 +30,10 @@ fn files_below(directory: &Path, prefix: &str) -> io::Result<Vec<(String, Vec<u8
     let mut files = Vec::new();
     for entry in fs::read_dir(directory)? {
         let path = entry?.path();
-        let name = prefix.to_owned() + &path.file_name().unwrap_or_default().to_string_lossy();
+        let name = format!(
+            "{prefix}{}",
+            path.file_name().unwrap_or_default().to_string_lossy()
+        );
         if path.is_dir() {
             // The files of other directories belong to other pages.
             if Path::new(&name).starts_with("element") {
