@@ -128,6 +128,7 @@ test("glossary highlights and focuses the word that the URL names", async ({ lab
     const marked = page.locator('[data-dialog="glossary"] [aria-current="true"]');
     await expect(marked).toHaveAttribute("data-word", word);
     await expect(marked).toBeInViewport({ ratio: 0.9 });
+    await expect(page.locator('[data-dialog="glossary"]').getByRole("button", { name: "Close" })).toBeInViewport({ ratio: 1 });
     await expect.poll(() => marked.evaluate((one) => one.contains(document.activeElement)), word).toBe(true);
     if (word === "majority") await page.keyboard.press("Escape");
   }
