@@ -33,7 +33,7 @@ jobs:
       - name: The page inside the binary is current
         run: cargo xtask page-archive --check
       - run: .ci/run
-      - run: cargo xtask test --only install
+      - run: cargo xtask test --only docs --only core --only small --only instructions --only install
 
   binary:
     needs: check
