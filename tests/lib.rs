@@ -1,5 +1,7 @@
 //! `TestCluster`: a simulated cluster for tests. Its methods perform the same actions as clicks on the page.
 
+pub mod random_rules;
+
 pub mod exported;
 pub mod host;
 

@@ -13,6 +13,7 @@ mod reads;
 mod real_cluster;
 mod real_order;
 mod replay;
+mod rewritten_rules;
 mod schedules;
 mod sessions;
 mod snapshots;

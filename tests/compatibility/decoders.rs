@@ -7,6 +7,7 @@ mod targets;
 
 use raft::sessions::{Limits, Request, Sessions};
 use raft::{ClientId, Configuration, Index, NodeId, Serial};
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::kv::{ClientRequest, Command, Replica};
 use raft_sim::link::Link;
 use raft_sim::{Action, EventId, Recording, Saved, Settings, faults, generate, text_file};
@@ -82,6 +83,9 @@ fn each_decoder_accepts_at_least_one_stored_input() {
     assert_accepts_one("kv_command", &|bytes| ClientRequest::parse(&text(bytes)).is_ok());
     assert_accepts_one("kv_snapshot", &|bytes| {
         Replica::new(Some(3)).from_bytes(&bytes).is_some()
+    });
+    assert_accepts_one("rule", &|bytes| {
+        Expression::parse(RuleName::Vote, &text(bytes)).is_ok()
     });
     assert_accepts_one("sessions", &|bytes| Sessions::from_bytes(&bytes).is_ok());
     assert_accepts_one("sessions", &|bytes| Request::decode(&bytes).is_ok());

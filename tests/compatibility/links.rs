@@ -343,6 +343,17 @@ fn steady_traffic() -> Recording {
     })
 }
 
+fn rewritten_rule() -> Recording {
+    played(Settings::plain(), 0x2a, |then| {
+        let (rule, text) = (raft_sim::edits::RuleName::Commit, "copies == nodes".to_owned());
+        let node = then(1_000, vec![Action::EditRule { rule, text }])
+            .leader()
+            .expect("a leader");
+        let command = "set x 5".to_owned();
+        then(500, vec![Action::Submit { node, command }]);
+    })
+}
+
 fn members() -> Recording {
     let settings = Settings {
         nodes: 3,
@@ -472,6 +483,12 @@ fn new_links() -> Vec<NewLink> {
             "steady-traffic",
             "a client that keeps its timeout writes through two outages",
             steady_traffic(),
+            None,
+        ),
+        (
+            "rewritten-rule",
+            "a leader that waits for every copy commits a write",
+            rewritten_rule(),
             None,
         ),
         (

@@ -10,6 +10,7 @@ mod serialized;
 use crate::id::{MessageId, node_name};
 use crate::kv::CommandError;
 use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, SettingsError, Timing};
+use raft::edits::{ParseError, RuleName};
 use raft::{Change, ChangeError, InputError, Micros, NodeId, TransferError};
 use serde::{Deserialize, Serialize};
 use serialized::SerializedAction;
@@ -288,6 +289,13 @@ pub enum Action {
         /// The time from an answer to the next write.
         pause: Micros,
     },
+    /// Replace a rule of figure 2 on all nodes: see [`edits`](crate::edits). The paper's text restores it.
+    EditRule {
+        /// The rule to replace.
+        rule: RuleName,
+        /// The expression that decides from now on.
+        text: String,
+    },
 }
 
 /// The state of a node's process.
@@ -385,6 +393,12 @@ pub enum ActError {
     /// The run has begun, or has another number of nodes than the table of logs.
     #[error("given logs need a new cluster with one stopped node for each log")]
     LogsNeedNewCluster,
+    /// The text of a rule is invalid.
+    #[error(transparent)]
+    Rule(Box<ParseError>),
+    /// A rule cannot be edited, because a switch of [`Settings::rules`](crate::Settings::rules) is off.
+    #[error("a rule cannot be rewritten while a switch is off")]
+    SwitchIsOff,
 }
 
 /// Data that an action needs but the node does not have.
@@ -451,7 +465,7 @@ pub(crate) fn one_of_each() -> Vec<Action> {
         "groups": [[1, 2], [3]],
         "link": {"latency": 20_000, "jitter": 0, "loss_per_million": 7, "duplicate_per_million": 0},
         "disk": {"flush": 2_000, "jitter": 500},
-        "command": "set x 5", "logs": "1,2/1/-",
+        "command": "set x 5", "logs": "1,2/1/-", "rule": "win", "text": "votes > 1",
         "message": {"from": "client", "to": {"node": 2}, "count": 300},
         "change": {"Steps": {
             "steps": [{"AddVoter": 4}, {"AddLearner": 1}, {"Remove": 2}],

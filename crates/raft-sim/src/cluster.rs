@@ -6,6 +6,7 @@
 //! | `server`, `disk`, `network`, `client` | the parts of the cluster and the events that they handle |
 //! | `traffic` | the writes that the client sends by itself |
 //! | `given` | the start from a table of logs |
+//! | `edits` | rewritten rules, and the values on which rules decide |
 //! | `queue` | scheduled events |
 //! | `journal` | events with their causes |
 //! | `view` | the state that the page displays |
@@ -15,6 +16,7 @@
 mod actions;
 mod client;
 mod disk;
+mod edits;
 mod given;
 mod invariant_checks;
 pub(crate) mod journal;
@@ -110,6 +112,7 @@ pub struct Cluster {
     /// Set if the cluster began as a replay of a real one.
     real: Option<Box<real::RealCluster>>,
     given: Option<std::sync::Arc<crate::given::Table>>,
+    edits: edits::Edits,
 }
 
 impl Cluster {
@@ -143,6 +146,7 @@ impl Cluster {
             fingerprint: Fingerprint::START,
             real: None,
             given: None,
+            edits: edits::Edits::default(),
             settings,
         };
         if !cluster.settings.all_stopped_at_start {
@@ -450,7 +454,11 @@ impl Cluster {
         let Settings {
             rules, host_rules, ..
         } = &self.settings;
-        if cfg!(debug_assertions) && *rules == raft::Rules::ALL && *host_rules == HostRules::ALL {
+        if cfg!(debug_assertions)
+            && !self.is_edited()
+            && *rules == raft::Rules::ALL
+            && *host_rules == HostRules::ALL
+        {
             assert_eq!(core.check_invariants(), Ok(()));
         }
         let mut violations = Vec::new();
@@ -469,6 +477,11 @@ impl Cluster {
     }
 
     fn record_violation_with_causes(&mut self, node: Option<NodeId>, violation: Violation, causes: Causes) {
+        if !self.checks(violation.invariant())
+            || self.is_edited() && matches!(violation, Violation::CommittedLost { .. })
+        {
+            return;
+        }
         let id = self.record(node, EventKind::Broken(violation), causes);
         self.violations.push((id, violation));
     }

@@ -29,6 +29,7 @@
 //! | run clusters with random faults | [`faults`] |
 //! | find a run in which something happens, and make it small | [`search`], [`shrink`] |
 //! | switch off a rule of Raft | [`Settings::rules`], [`mutants`] |
+//! | rewrite a rule of figure 2, and search for its harm | [`edits`] |
 //! | try every order of events | [`exhaustive`] |
 //!
 //! The crate has no features. It re-exports the core as [`raft`], with `serde`, `digest` and `mutants` on.
@@ -40,6 +41,7 @@ mod language;
 mod action;
 mod append_list;
 mod cluster;
+pub mod edits;
 mod encoding;
 mod explore;
 mod fingerprint;

@@ -10,6 +10,7 @@
 mod actions;
 mod clients;
 mod commits;
+mod edits;
 mod environment;
 mod errors;
 pub mod export;
@@ -28,6 +29,9 @@ pub use crate::language::Language;
 pub use actions::acted;
 use clients::command;
 pub use clients::{answer, entry_text, store_entry};
+pub use edits::{
+    decision_says, departure_behind, harm_says, paper_says, quote_clause, rule_title, rule_value, verdict,
+};
 pub use errors::Localized;
 #[doc(hidden)]
 pub use former_names::*;
@@ -134,7 +138,11 @@ pub fn describe_from(journal: &Journal, record: &Record, language: Language) -> 
             }
             description
         }
-        _ => describe_in(record, language),
+        _ => {
+            let mut description = describe_in(record, language);
+            edits::explain_by_edit(language, journal, record, &mut description);
+            description
+        }
     }
 }
 

@@ -141,7 +141,7 @@
 //! | `codec` | `encode` and `decode`, `Node::checkpoint` and `Recovered::from_writes` |
 //! | `serde` | `Serialize` and `Deserialize`, also for a whole [`Node`] |
 //! | `digest` | `Node::digest`, to compare the states of two nodes |
-//! | `mutants` | the switches of [`Rules`], for simulators |
+//! | `mutants` | the switches of [`Rules`] and the module `edits`, for simulators |
 //!
 //! # Frequently asked questions
 //!
@@ -249,7 +249,7 @@ pub use role::Role;
 pub use snapshot::Snapshot;
 pub use status::{PeerStatus, ProgressState, Status, Timer};
 #[cfg(feature = "mutants")]
-pub use testing::{Rule, RuleSet};
+pub use testing::{Rule, RuleSet, edits};
 pub use testing::{Rules, Violation};
 pub use time::{Instant, Micros};
 

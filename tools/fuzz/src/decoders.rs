@@ -6,6 +6,7 @@ mod drive;
 
 use raft::Configuration;
 use raft::sessions::{Request, Sessions};
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::kv::{Answer, ClientRequest, Command, Machine, Replica};
 use raft_sim::link::Link;
 use raft_sim::{Action, Cluster, Recording, Saved, Settings, Stamped, text_file};
@@ -25,6 +26,7 @@ pub const TARGETS: &[Target] = &[
     ("replay", replay),
     ("kv_command", kv_command),
     ("kv_snapshot", kv_snapshot),
+    ("rule", rule),
     ("sessions", sessions),
     ("configuration", configuration),
     ("node", node),
@@ -171,6 +173,33 @@ pub fn kv_command(bytes: &[u8]) {
     }
     if let Some(answer) = Answer::decode(bytes) {
         assert_eq!(answer.encode(), bytes);
+    }
+}
+
+/// Fuzzes the text of a rule. A mistake must be marked inside the text, and a valid rule must decide in a cluster.
+pub fn rule(bytes: &[u8]) {
+    let Ok(text) = str::from_utf8(bytes) else { return };
+    for rule in RuleName::ALL {
+        match Expression::parse(rule, text) {
+            Err(error) => assert!(
+                text.get(error.span.clone()).is_some() && !error.to_string().contains(char::is_control)
+            ),
+            Ok(expression) => {
+                assert!(expression.clauses().iter().all(|clause| !clause.text.is_empty()));
+                let mut cluster = Cluster::new(Settings::plain(), 7).expect("valid settings");
+                cluster
+                    .act(Action::EditRule {
+                        rule,
+                        text: text.to_owned(),
+                    })
+                    .expect("it parses");
+                cluster.run_until_within(raft::Instant(400_000), 200);
+                cluster
+                    .journal()
+                    .iter()
+                    .for_each(|record| drop(raft_sim::story::describe(record)));
+            }
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! The core and the simulator, compiled to WebAssembly.
 
 use raft_sim::{Action, SubmissionState, generate};
-use raftarium_tests::TestCluster;
+use raftarium_tests::{TestCluster, random_rules};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// crates/raft-sim/tests/replay.rs compares native runs with the same file.
@@ -16,6 +16,11 @@ fn runs_have_the_same_fingerprints_as_in_the_native_build() {
         let cluster = recording.replay().expect("a new recording replays");
         assert_eq!(cluster.fingerprint(), recording.fingerprint);
     }
+}
+
+#[wasm_bindgen_test]
+fn random_rules_decide_as_in_the_native_build() {
+    assert_eq!(random_rules::digest(), random_rules::DIGEST);
 }
 
 #[wasm_bindgen_test]

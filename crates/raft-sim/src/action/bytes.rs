@@ -8,10 +8,11 @@ use crate::given::Table;
 use crate::id::{Endpoint, MessageId};
 use crate::kv::COMMAND_BYTES_MAX;
 use crate::settings::{NodeSetting, Row, Settings};
+use raft::edits::{Expression, RuleName};
 use raft::{Change, Micros, NodeId, Step, Transition};
 
 /// Number of optional fields in a [`SerializedAction`].
-const OPTIONAL_FIELD_COUNT: u32 = 17;
+const OPTIONAL_FIELD_COUNT: u32 = 19;
 
 impl Action {
     /// Largest number of groups in a partition, and of nodes in a group.
@@ -28,6 +29,7 @@ impl Action {
             && groups.iter().all(|group| group.len() <= Self::GROUPS_MAX)
             && written.command.unwrap_or_default().len() <= COMMAND_BYTES_MAX as usize
             && written.logs.unwrap_or_default().len() <= Table::BYTES_MAX
+            && written.text.unwrap_or_default().len() <= Expression::BYTES_MAX
             && steps <= Self::STEPS_MAX
     }
 
@@ -51,6 +53,8 @@ impl Action {
             value,
             pause,
             logs,
+            rule,
+            text,
         } = self.clone().into();
         packer.number(kind as u64);
         let parts: [bool; OPTIONAL_FIELD_COUNT as usize] = [
@@ -71,6 +75,8 @@ impl Action {
             value.is_some(),
             pause.is_some(),
             logs.is_some(),
+            rule.is_some(),
+            text.is_some(),
         ];
         packer.number(
             (0..)
@@ -128,6 +134,12 @@ impl Action {
         if let Some(logs) = logs {
             packer.put(&*logs);
         }
+        if let Some(rule) = rule {
+            packer.number(rule as u64);
+        }
+        if let Some(text) = text {
+            packer.put(&*text);
+        }
     }
 
     pub(crate) fn unpack(from: &mut Unpacker<'_>) -> Result<Self, PackError> {
@@ -147,7 +159,9 @@ impl Action {
             from: has(1).then(|| from.node()).transpose()?,
             to: has(2).then(|| from.node()).transpose()?,
             message: has(3).then(|| unpack_message(from)).transpose()?,
-            command: has(4).then(|| unpack_command(from)).transpose()?,
+            command: has(4)
+                .then(|| unpack_text(from, COMMAND_BYTES_MAX as usize, "the length of a command"))
+                .transpose()?,
             groups: has(5).then(|| unpack_groups(from)).transpose()?,
             link: has(6).then(|| Row::unpack(from)).transpose()?,
             disk: has(7).then(|| Row::unpack(from)).transpose()?,
@@ -159,7 +173,13 @@ impl Action {
             setting: has(13).then(|| unpack_setting(from)).transpose()?,
             value: has(14).then(|| from.number()).transpose()?,
             pause: has(15).then(|| from.number().map(Micros)).transpose()?,
-            logs: has(16).then(|| unpack_logs(from)).transpose()?,
+            logs: has(16)
+                .then(|| unpack_text(from, Table::BYTES_MAX, "the length of a table"))
+                .transpose()?,
+            rule: has(17).then(|| unpack_rule(from)).transpose()?,
+            text: has(18)
+                .then(|| unpack_text(from, Expression::BYTES_MAX, "the length of a rule"))
+                .transpose()?,
         };
         written
             .try_into()
@@ -195,19 +215,17 @@ fn unpack_setting(from: &mut Unpacker<'_>) -> Result<NodeSetting, PackError> {
     setting.copied().ok_or(PackError::Unknown("a setting of a node"))
 }
 
-fn unpack_command(from: &mut Unpacker<'_>) -> Result<String, PackError> {
-    let command: &str = from.take()?;
-    if command.len() > COMMAND_BYTES_MAX as usize {
-        return Err(PackError::Value("the length of a command"));
-    }
-    Ok(command.to_owned())
+fn unpack_rule(from: &mut Unpacker<'_>) -> Result<RuleName, PackError> {
+    let position = usize::try_from(from.number()?).ok();
+    let rule = position.and_then(|position| RuleName::ALL.get(position));
+    rule.copied().ok_or(PackError::Unknown("a rule"))
 }
 
-fn unpack_logs(from: &mut Unpacker<'_>) -> Result<String, PackError> {
-    let logs: &str = from.take()?;
-    (logs.len() <= Table::BYTES_MAX)
-        .then(|| logs.to_owned())
-        .ok_or(PackError::Value("the length of a table"))
+fn unpack_text(from: &mut Unpacker<'_>, bytes_max: usize, what: &'static str) -> Result<String, PackError> {
+    let text: &str = from.take()?;
+    (text.len() <= bytes_max)
+        .then(|| text.to_owned())
+        .ok_or(PackError::Value(what))
 }
 
 fn unpack_groups(from: &mut Unpacker<'_>) -> Result<Vec<Vec<NodeId>>, PackError> {

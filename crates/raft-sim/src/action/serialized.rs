@@ -4,6 +4,7 @@
 use super::Action;
 use crate::id::{Endpoint, MessageId};
 use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, Timing};
+use raft::edits::RuleName;
 use raft::{Change, Micros, NodeId, Step};
 use serde::{Deserialize, Serialize};
 
@@ -89,6 +90,7 @@ action_kinds! {
     StopWriting,
     StartFromLogs { logs: logs },
     KeepWriting { pause: pause },
+    EditRule { rule: rule, text: text },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.
@@ -131,6 +133,10 @@ pub(super) struct SerializedAction {
     pub(super) pause: Option<Micros>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) logs: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) rule: Option<RuleName>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) text: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -162,6 +168,8 @@ impl SerializedAction {
             value: None,
             pause: None,
             logs: None,
+            rule: None,
+            text: None,
         }
     }
 }

@@ -121,6 +121,14 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             say("the client", "der Client"),
             say("stops writing", "hört auf zu schreiben"),
         ),
+        Action::EditRule { rule, text } => {
+            let title = super::rule_title(language, *rule);
+            let says = match text == rule.paper_text() {
+                true => say("is the paper’s", "ist die des Papers"),
+                false => say("is rewritten", "wird umgeschrieben"),
+            };
+            (tr!(language, "the rule “{title}”", "die Regel „{title}“"), says)
+        }
         Action::StartFromLogs { .. } => (
             say("the cluster", "der Cluster"),
             say("starts from the given logs", "startet mit den vorgegebenen Logs"),

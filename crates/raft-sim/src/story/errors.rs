@@ -152,6 +152,10 @@ impl Localized for ActError {
                 format!("{} {lacks}", node_name(*node))
             }
             Self::Logs(error) => error.cause(DE),
+            Self::Rule(error) => error.german(),
+            Self::SwitchIsOff => {
+                "eine Regel lässt sich nicht umschreiben, solange ein Schalter aus ist".to_owned()
+            }
             Self::LogsNeedNewCluster => {
                 "vorgegebene Logs brauchen einen neuen Cluster mit einem gestoppten Knoten je Log".to_owned()
             }

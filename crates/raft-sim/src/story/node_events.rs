@@ -46,7 +46,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
             )
             .because(heard_as_leader(language, *leader))
         }
-        Event::TermRaised { from, to, .. } if from == to => say(
+        Event::TermRaised { from, to, by } if from == to && is_itself(*by) => say(
             tr!(language, "stays in term {to}", "bleibt in Term {to}"),
             Importance::Detail,
         )
@@ -113,6 +113,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
         | Event::Compacted { .. }
         | Event::SnapshotSent { .. }
         | Event::SnapshotReceived { .. } => snapshot(language, who, event),
+        Event::RuleDecided(decision) => super::edits::decided(language, who, decision),
         other => describe_other(language, who, other),
     }
 }

@@ -375,6 +375,9 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er hat einem Leader versprochen, für keinen anderen zu stimmen, und das gilt noch",
             )
             .into(),
+        VoteRefusal::EditedRule => language
+            .choose("your rule refuses", "deine Regel lehnt ab")
+            .into(),
         _ => unknown_reason(language).to_owned(),
     }
 }

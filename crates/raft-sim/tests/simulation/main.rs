@@ -4,6 +4,7 @@
 
 mod causes;
 mod client;
+mod edits;
 mod elections;
 mod extreme_values;
 mod fault_runs;

@@ -271,6 +271,9 @@ pub enum Event {
         /// The reason, with the values that the node compared.
         why: DropReason,
     },
+    /// An edited rule has decided differently from the paper's. The events of its decision follow.
+    #[cfg(feature = "mutants")]
+    RuleDecided(Box<crate::edits::Decision>),
 }
 
 impl Event {
@@ -315,6 +318,8 @@ impl Event {
             | Self::SnapshotReceived { .. } => "§7",
             Self::TransferBegun { .. } | Self::TransferGivenUp { .. } => "dissertation §3.10",
             Self::Withheld { .. } | Self::Halted { .. } => "figure 2",
+            #[cfg(feature = "mutants")]
+            Self::RuleDecided(_) => "figure 2",
         }
     }
 }

@@ -128,6 +128,9 @@ pub enum VoteRefusal {
         /// timeout.
         timeout: Micros,
     },
+    /// The paper's rule would grant the vote, but an edited one does not.
+    #[cfg(feature = "mutants")]
+    EditedRule,
 }
 
 /// Why the election timer was restarted.
@@ -289,6 +292,8 @@ impl VoteRefusal {
             Self::HearsLeader { .. } if pre => "dissertation §9.6",
             Self::HearsLeader { .. } => "dissertation §4.2.3",
             Self::JustStarted { .. } | Self::Promised { .. } => "dissertation §6.4.1",
+            #[cfg(feature = "mutants")]
+            Self::EditedRule => "figure 2",
         }
     }
 }

@@ -58,6 +58,8 @@ impl Node {
             outbox,
             flush_causes: _,
             needs_flush: _,
+            #[cfg(feature = "mutants")]
+                edits: _,
         } = &mut self;
         log.erase_commands();
         loads.erase_commands();

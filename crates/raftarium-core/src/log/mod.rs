@@ -255,6 +255,13 @@ impl Log {
         }
     }
 
+    /// The first entry of each term, the latest first, and then [`Log::base`].
+    #[cfg(feature = "mutants")]
+    pub(crate) fn term_starts(&self) -> impl Iterator<Item = LogId> {
+        let start = |run: &TermRun| LogId::new(run.term, run.first.max(self.base.index.next()));
+        self.runs.iter().rev().map(start).chain([self.base])
+    }
+
     fn record_term(&mut self, id: LogId) {
         if self.runs.last().is_none_or(|run| run.term != id.term) {
             self.runs.push(TermRun {

@@ -90,6 +90,8 @@ pub struct Node {
     /// `true` if [`Node::flush`] must run when all other outputs are polled. `flush_causes` does not show
     /// this, because it stays empty if events are off.
     pub(crate) needs_flush: bool,
+    #[cfg(feature = "mutants")]
+    pub(crate) edits: crate::edits::handlers::Edits,
 }
 
 impl Node {

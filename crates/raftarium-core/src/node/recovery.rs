@@ -95,6 +95,8 @@ impl Node {
             outbox: VecDeque::with_capacity(OUTBOX_CAPACITY),
             flush_causes: Causes::NONE,
             needs_flush: false,
+            #[cfg(feature = "mutants")]
+            edits: crate::edits::handlers::Edits::default(),
             config,
         };
         for (index, configuration) in unloaded.configurations {

@@ -23,8 +23,7 @@ use alloc::collections::VecDeque;
 use core::iter;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
-/// The fields of a [`Node`], for serde's derive macros. The last three are skipped, because they are empty
-/// when all outputs were polled.
+/// The fields of a [`Node`], for serde's derive macros. The skipped ones must be empty.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Node", rename = "Node")]
 struct SerializedNode {
@@ -66,6 +65,9 @@ struct SerializedNode {
     flush_causes: Causes,
     #[serde(skip)]
     needs_flush: bool,
+    #[cfg(feature = "mutants")]
+    #[serde(skip)]
+    edits: crate::edits::handlers::Edits,
 }
 
 impl Serialize for Node {
@@ -74,6 +76,10 @@ impl Serialize for Node {
             return Err(ser::Error::custom(
                 "this node still has outputs: poll all of them first",
             ));
+        }
+        #[cfg(feature = "mutants")]
+        if self.edits.rules.is_some() {
+            return Err(ser::Error::custom("this node follows edited rules"));
         }
         SerializedNode::serialize(self, serializer)
     }

@@ -134,6 +134,7 @@ impl Node {
             no,
             needed,
         });
+        with_edits!(let result = self.edited_win(yes, no, result).unwrap_or(result));
         match result {
             VoteResult::Won if pre => self.ask_for_votes(RoleReason::WonPreVote { yes, needed }, false),
             VoteResult::Won if is_vote_saved || !self.config.rules.leader_waits_for_own_vote() => {

@@ -8,6 +8,9 @@ impl Node {
     /// Figure 2, leaders: commits all entries up to the last one that a majority stores, if that entry is
     /// from the current term.
     pub(super) fn commit_by_majority(&mut self) {
+        with_edits!(if self.edited_commit().is_some() {
+            return;
+        });
         let Some(stored) = self.stored_by_majority() else {
             return;
         };
@@ -39,7 +42,7 @@ impl Node {
     }
 
     /// Returns the last entry that a majority stores, unless it is already committed.
-    fn stored_by_majority(&self) -> Option<Index> {
+    pub(crate) fn stored_by_majority(&self) -> Option<Index> {
         let RoleState::Leader(leader) = &self.state else {
             return None;
         };
@@ -68,12 +71,12 @@ impl Node {
     }
 
     /// Returns the last entry that the leader itself stores. Only entries on its disk count.
-    fn stored_here(&self) -> Index {
+    pub(crate) fn stored_here(&self) -> Index {
         if_off!(self.own_entries_count_when_durable => return self.log.last().index);
         self.durable.last()
     }
 
-    fn stored_on(&self, leader: &Leader, own: Index, voter: NodeId) -> Index {
+    pub(crate) fn stored_on(&self, leader: &Leader, own: Index, voter: NodeId) -> Index {
         if voter == self.config.id {
             own
         } else {
@@ -81,7 +84,7 @@ impl Node {
         }
     }
 
-    fn commit_stored(&mut self, upto: Index, entry: Term) {
+    pub(crate) fn commit_stored(&mut self, upto: Index, entry: Term) {
         if !self.config.events {
             self.commit_upto(upto, None, Causes::NONE);
             return;
@@ -109,7 +112,7 @@ impl Node {
     }
 
     /// Reports, once per entry, that a majority stores an entry that must not be committed yet.
-    fn report_held_back(&mut self, entry: LogId) {
+    pub(crate) fn report_held_back(&mut self, entry: LogId) {
         let term = self.term;
         if let RoleState::Leader(leader) = &mut self.state
             && entry.index > leader.held_back

@@ -19,6 +19,13 @@ impl Node {
         entries: Entries,
         commit: Index,
     ) {
+        with_edits!(if self
+            .edited_append((leader, term, previous, commit), &entries)
+            .is_some()
+        {
+            return;
+        });
+
         // 1. Refuse if term < currentTerm (§5.1).
         if term < self.term && self.config.rules.stale_appends_refused() {
             return self.refuse_stale_leader(KIND, leader, term, previous.index);
@@ -100,7 +107,7 @@ impl Node {
     }
 
     #[inline(always)]
-    fn append_from(&mut self, first: LogId, entries: Entries, leader: NodeId) {
+    pub(crate) fn append_from(&mut self, first: LogId, entries: Entries, leader: NodeId) {
         let new = if entries.first_index() == first.index {
             entries
         } else {
@@ -148,7 +155,7 @@ impl Node {
 impl Node {
     /// Acknowledges the entries up to `matched`, once they are on disk (figure 2).
     #[inline(always)]
-    pub(super) fn acknowledge(&mut self, leader: NodeId, mut matched: Index) {
+    pub(crate) fn acknowledge(&mut self, leader: NodeId, mut matched: Index) {
         if_off!(self.acknowledges_what_matched => matched = self.log.last().index);
         let reply = Message::AppendEntriesReply(AppendReply::Accepted { matched });
         if self.durable.knows_term(self.term) && matched <= self.durable.last() {
@@ -160,7 +167,7 @@ impl Node {
 
     /// Refuses an append, because the log does not have the entry `previous`.
     #[inline(never)]
-    fn refuse_append(&mut self, leader: NodeId, previous: LogId) {
+    pub(crate) fn refuse_append(&mut self, leader: NodeId, previous: LogId) {
         if previous.index <= self.commit {
             let against = DropReason::AgainstCommitted { commit: self.commit };
             self.on_conflicting_leader(leader, KIND, against);
@@ -185,7 +192,7 @@ impl Node {
 
     /// Tells a leader from an older term the current term, so that it steps down.
     #[cold]
-    pub(super) fn refuse_stale_leader(
+    pub(crate) fn refuse_stale_leader(
         &mut self,
         kind: MessageKind,
         leader: NodeId,
@@ -204,7 +211,7 @@ impl Node {
     /// already knows the matching entries, or will learn about them when they are on disk. If an earlier answer was
     /// lost, the leader sends an append without a commit index, which is always answered.
     #[inline(always)]
-    fn is_commit_notice(&self, matched: Index, commit: Index) -> bool {
+    pub(crate) fn is_commit_notice(&self, matched: Index, commit: Index) -> bool {
         let verified = self.verified();
         matched <= verified
             && self.committable(verified, commit) > self.commit
@@ -215,7 +222,7 @@ impl Node {
 /// Checks for appends that no correct leader sends.
 impl Node {
     #[inline(always)]
-    fn drops_malformed(&mut self, leader: NodeId, previous: LogId, entries: &Entries) -> bool {
+    pub(crate) fn drops_malformed(&mut self, leader: NodeId, previous: LogId, entries: &Entries) -> bool {
         let is_malformed = !self.is_valid_append(previous, entries);
         if is_malformed {
             self.drop_message(KIND, leader, DropReason::Absurd);
@@ -225,7 +232,7 @@ impl Node {
 
     /// `first` is the first entry that differs from this node's log.
     #[inline(always)]
-    fn drops_contradiction(&mut self, leader: NodeId, first: LogId) -> bool {
+    pub(crate) fn drops_contradiction(&mut self, leader: NodeId, first: LogId) -> bool {
         if first.index <= self.commit {
             self.on_conflicting_leader(leader, KIND, DropReason::AgainstCommitted { commit: self.commit });
             return true;

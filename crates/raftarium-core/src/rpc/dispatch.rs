@@ -11,7 +11,9 @@ impl Node {
             return self.drop_message(kind, from, why);
         }
         // Figure 2, all servers: adopt a later term, and become a follower (§5.1).
-        if term > self.term && !self.enter_later_term(from, term, &envelope.message) {
+        let is_later = term > self.term;
+        with_edits!(let is_later = self.edited_new_term(from, term, kind).unwrap_or(is_later));
+        if is_later && !self.enter_later_term(from, term, &envelope.message) {
             return;
         }
         if term < self.term && self.ignores_stale(kind) {

@@ -42,6 +42,7 @@ impl Node {
         if !self.follow(leader, MessageKind::Heartbeat) {
             return;
         }
+        with_edits!(let commit = self.edited_heartbeat(leader, term, commit).unwrap_or(commit));
         let last = self.log.last().index;
         if commit > last {
             // The log lacks entries that this node has acknowledged, so its disk has lost data.
@@ -67,6 +68,7 @@ impl Node {
             .is_some()
         {
             self.round_answered(from, round, promise);
+            with_edits!(let _ = self.send_heartbeat_of_paper(from));
             self.retry_append(from, round);
         }
     }

@@ -4,4 +4,4 @@ mod append_entries;
 mod dispatch;
 mod heartbeat;
 mod install_snapshot;
-mod request_vote;
+pub(crate) mod request_vote;

@@ -5,15 +5,15 @@ use crate::{Event, LogId, Message, Node, NodeId, Term, TimerReason, VoteRefusal}
 
 /// The arguments of a RequestVote or a pre-vote.
 #[derive(Clone, Copy)]
-pub(super) struct VoteRequest {
+pub(crate) struct VoteRequest {
     /// `candidateId`.
-    candidate: NodeId,
+    pub(crate) candidate: NodeId,
     /// Only a pre-vote can have a later term than the receiver, because it does not raise the receiver's term.
-    term: Term,
+    pub(crate) term: Term,
     /// `lastLogTerm` and `lastLogIndex`.
-    last: LogId,
+    pub(crate) last: LogId,
     /// The candidate only asks if it could win (dissertation §9.6).
-    is_pre_vote: bool,
+    pub(crate) is_pre_vote: bool,
     /// The leader has chosen the candidate as its successor (dissertation §3.10).
     is_transfer: bool,
 }
@@ -43,6 +43,9 @@ impl VoteRequest {
 impl Node {
     #[inline(never)]
     pub(super) fn on_request_vote(&mut self, request: VoteRequest) {
+        with_edits!(if self.edited_vote(request).is_some() {
+            return;
+        });
         let (candidate, theirs, ours) = (request.candidate, request.last, self.log.last());
 
         // 1. Refuse if term < currentTerm (§5.1).
@@ -73,11 +76,15 @@ impl Node {
         if let Some(why) = self.lease_forbids_vote(request) {
             return self.refuse_vote(request, why);
         }
+        self.grant_vote(request);
+    }
+
+    pub(crate) fn grant_vote(&mut self, request: VoteRequest) {
         self.report_grant(request);
         if request.is_pre_vote {
             return self.grant_pre_vote(request);
         }
-
+        let candidate = request.candidate;
         self.vote = Some(candidate);
         self.reset_election_timer(TimerReason::GaveVote { candidate });
         self.send_when_saved(candidate, Message::RequestVoteReply { granted: true });
@@ -85,12 +92,12 @@ impl Node {
 
     /// Returns the known leader of the request's term. A candidate that already has this node's vote gets it
     /// again all the same.
-    fn winner_of_election(&self, request: VoteRequest) -> Option<NodeId> {
+    pub(crate) fn winner_of_election(&self, request: VoteRequest) -> Option<NodeId> {
         let is_new_vote = request.term == self.term && self.vote != Some(request.candidate);
         self.leader().filter(|_| is_new_vote)
     }
 
-    fn lease_forbids_vote(&self, request: VoteRequest) -> Option<VoteRefusal> {
+    pub(crate) fn lease_forbids_vote(&self, request: VoteRequest) -> Option<VoteRefusal> {
         // The leader gave up its lease before it chose a successor.
         if request.is_transfer {
             return None;
@@ -110,7 +117,7 @@ impl Node {
     }
 
     /// The answer contains the current term, which a candidate from an older term then adopts.
-    fn refuse_vote(&mut self, request: VoteRequest, why: VoteRefusal) {
+    pub(crate) fn refuse_vote(&mut self, request: VoteRequest, why: VoteRefusal) {
         let (candidate, term, pre) = (request.candidate, request.term, request.is_pre_vote);
         self.note_missing_vote(request.last, why);
         self.emit(|| Event::VoteRefused {

@@ -19,6 +19,14 @@ macro_rules! if_off {
     };
 }
 
+/// A statement that lets an [edited rule](crate::edits) decide. Without the feature `mutants`, it does not exist.
+macro_rules! with_edits {
+    ($statement:stmt) => {
+        #[cfg(feature = "mutants")]
+        $statement;
+    };
+}
+
 impl Rules {
     /// Returns `true` if all three rules for the logs of candidates are on.
     pub(crate) const fn compares_logs(&self) -> bool {

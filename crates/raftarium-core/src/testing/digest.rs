@@ -256,6 +256,9 @@ impl Digest<'_> {
             outbox,
             flush_causes: _,
             needs_flush,
+            // Like the settings, these are the same in nodes that are compared.
+            #[cfg(feature = "mutants")]
+                edits: _,
         } = node;
         debug_assert!(outbox.is_empty() && !needs_flush, "poll the outputs first");
         self.node(config.id);

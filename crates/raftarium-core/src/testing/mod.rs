@@ -4,6 +4,8 @@
 pub(crate) mod deviations;
 #[cfg(feature = "digest")]
 mod digest;
+#[cfg(feature = "mutants")]
+pub mod edits;
 mod invariants;
 mod rules;
 

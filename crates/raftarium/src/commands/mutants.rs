@@ -1,7 +1,8 @@
 //! `raftarium mutants`: switches off each rule of Raft, and measures how soon an invariant is violated. Then
 //! it checks that correct Raft violates none in the same number of events. The runs are in `hunt.rs`, the
-//! printed tables in `report.rs`.
+//! printed tables in `report.rs`. `edits.rs` tries the rewritten rules of `--rule`.
 
+mod edits;
 mod hunt;
 mod report;
 
@@ -30,10 +31,12 @@ Examples:
     raftarium mutants --budget-events 20M
   Test two rules, and save the smallest run that catches each:
     raftarium mutants vote_checks_log vote_is_persisted --keep counterexamples/
+  Rewrite a rule of figure 2, and search for a short run in which that does harm:
+    raftarium mutants --rule 'win=2 * votes >= nodes'
 
 A rule is caught if a run without it violates an invariant. Each rule is caught several times, and the table shows the medians.
 
-Exit status: 0 every rule was caught and correct Raft violated nothing, 1 otherwise, 2 error, 130 interrupted.";
+Exit status: 0 every rule was caught and correct Raft violated nothing, 1 otherwise, 2 error, 130 interrupted. With --rule: 0 no failure was found, 1 the rules are unsafe or get stuck.";
 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
@@ -41,12 +44,16 @@ pub(crate) struct Args {
     /// Rules to switch off, one at a time [default: all].
     #[arg(value_name = "RULE", value_parser = RULES, hide_possible_values = true)]
     rules: Vec<&'static Mutant>,
+    /// Replace a rule of figure 2 with an expression: new-term, vote, win, accept, delete, commit or follow. Can be
+    /// repeated. `--list` shows the paper's expressions.
+    #[arg(long = "rule", value_name = "NAME=TEXT", conflicts_with_all = ["rules", "list", "catches", "PlanArgs"])]
+    edits: Vec<String>,
     /// Only list the rules.
     #[arg(long)]
     list: bool,
-    /// Maximum number of events to simulate for each rule.
-    #[arg(long, value_name = "N", value_parser = count, default_value = "5M")]
-    budget_events: u64,
+    /// Maximum number of events to simulate for each rule [default: 5M, or 1M with --rule].
+    #[arg(long, value_name = "N", value_parser = count)]
+    budget_events: Option<u64>,
     /// Number of times to catch each rule, if the budget allows.
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = number(1..=u64::MAX))]
     catches: u64,
@@ -107,9 +114,15 @@ struct Document<'a> {
 }
 
 pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
+    if !args.edits.is_empty() {
+        return edits::run(args, common, stop);
+    }
     let rules = args.rules();
     if args.list {
         report::list(&rules, common);
+        if args.rules.is_empty() && !common.json {
+            edits::list();
+        }
         return Ok(Outcome::Success);
     }
     let plan = args.plan.plan();
@@ -158,6 +171,10 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
 }
 
 impl Args {
+    fn budget_per_switch(&self) -> u64 {
+        self.budget_events.unwrap_or(5_000_000)
+    }
+
     fn rules(&self) -> Vec<&'static Mutant> {
         let is_wanted = |rule: &&Mutant| self.rules.is_empty() || self.rules.contains(rule);
         Mutant::ALL.iter().filter(is_wanted).collect()

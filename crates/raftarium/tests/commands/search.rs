@@ -85,3 +85,66 @@ fn shrink_needs_a_goal_for_a_run_without_a_violation() {
     assert_eq!(ran.status, Some(2));
     assert!(ran.err.contains("violates no invariant"), "{}", ran.err);
 }
+
+#[test]
+fn rewritten_rule_gets_a_verdict_and_a_run_that_replays() {
+    let keep = new_directory("rewritten");
+    let ran = raftarium(&format!(
+        "mutants --rule win=2*votes>=nodes --rule delete=false --json --keep {}",
+        keep.display()
+    ));
+    let json = ran.json();
+    assert_eq!(
+        (ran.status, &json["verdict"]),
+        (Some(1), &"unsafe".into()),
+        "{}",
+        ran.err
+    );
+    let recording = Recording::from_json(
+        &std::fs::read_to_string(json["file"].as_str().expect("a file")).expect("written"),
+    );
+    assert!(
+        recording
+            .expect("a recording")
+            .replay()
+            .expect("the run")
+            .violations()
+            .next()
+            .is_some()
+    );
+
+    let stuck = raftarium(&format!(
+        "mutants --rule win=false --budget-events 30k --json --keep {}",
+        keep.display()
+    ));
+    assert_eq!(
+        (stuck.status, &stuck.json()["verdict"]),
+        (Some(1), &"stuck".into())
+    );
+    let safe = raftarium("mutants --rule win=2*votes>nodes --budget-events 30k");
+    assert!(
+        safe.status == Some(0) && safe.out.starts_with("No failure in "),
+        "{}",
+        safe.out
+    );
+}
+
+#[test]
+fn invalid_rule_gets_one_sentence_and_exit_status_2() {
+    for (arguments, says) in [
+        (
+            "--rule win=vots>1",
+            "at character 1: this rule does not know “vots”; did you mean “votes”?",
+        ),
+        ("--rule winn=true", "the names are new-term, vote, win"),
+        ("--rule win=true --rule win=false", "given twice"),
+        ("--rule win=true --nodes 3", "cannot be used with"),
+    ] {
+        let ran = raftarium(&format!("mutants {arguments}"));
+        assert!(
+            ran.status == Some(2) && ran.err.contains(says),
+            "{arguments}: {}",
+            ran.err
+        );
+    }
+}

@@ -5,7 +5,7 @@ use crate::cluster::journal::{Causes, EventKind, LossReason};
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::fingerprint::Tag;
 use raft::random::mix;
-use raft::{Node, NodeId, Recovered};
+use raft::{NodeId, Recovered};
 
 /// Combined with the run's seed, so that the random numbers of nodes differ from those of the rest of the
 /// simulator.
@@ -62,7 +62,7 @@ impl Cluster {
         };
         let restarts = server.incarnation - 1;
         let last = server.disk.last();
-        let core = match Node::recover(config, recovered, server.clock.local(now)) {
+        let core = match self.edits.recover(config, recovered, server.clock.local(now)) {
             Ok(core) => core,
             Err(why) => {
                 // A correct core can always restart from its disk, but a core with a rule switched off

@@ -41,6 +41,7 @@ impl Cluster {
     /// Passes an input to a node without handling its outputs. Returns `true` if the node accepted it.
     pub(crate) fn pass_input(&mut self, node: NodeId, input: Input, event: EventId) -> bool {
         let now = self.now;
+        self.note_decisions(node, &input, event);
         let Some(server) = self.server_mut(node) else {
             return false;
         };

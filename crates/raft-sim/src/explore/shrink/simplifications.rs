@@ -183,6 +183,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::KeepWriting { .. }
         | Action::StopWriting
         | Action::StartFromLogs { .. }
+        | Action::EditRule { .. }
         | Action::Configure { .. } => Vec::new(),
     }
 }

@@ -6,6 +6,7 @@ use crate::cluster::Cluster;
 use crate::id::EventId;
 use crate::run::recording::{Recording, Stamp, Stamped};
 use crate::run::timeline::Place;
+use raft::edits::Decision;
 use std::sync::Arc;
 
 impl Run {
@@ -94,6 +95,19 @@ impl Run {
         let actions = &copy.timeline.actions;
         copy.next = actions.partition_point(|stamped| stamped.stamp < stamp);
         copy
+    }
+
+    /// Returns what the rules of figure 2 decide about the input of this event, by a replay of a copy.
+    pub(crate) fn decisions(&self, input: EventId) -> Vec<Decision> {
+        let mut checkpoints = self.checkpoints.iter();
+        let Some(before) = checkpoints.rfind(|checkpoint| checkpoint.journal().end() <= input) else {
+            return Vec::new();
+        };
+        let mut copy = self.playback_copy(Cluster::clone(before));
+        copy.next = self.place_of(before).actions;
+        copy.present.watch_decisions(input);
+        while copy.present.journal().end() <= input && copy.has_future() && copy.step_event() {}
+        copy.present.take_decisions()
     }
 
     /// Copies the run with a different current state. Playing the copy takes no checkpoints and does not

@@ -95,6 +95,10 @@ fn actions() -> Vec<Action> {
         Action::StartWriting { pause: Micros(2_000) },
         Action::KeepWriting { pause: Micros(2_000) },
         Action::StopWriting,
+        Action::EditRule {
+            rule: raft::edits::RuleName::Win,
+            text: "votes > 1".into(),
+        },
         Action::StartFromLogs {
             logs: "1,2/1/-".into(),
         },

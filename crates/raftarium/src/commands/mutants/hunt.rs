@@ -98,7 +98,7 @@ impl<'a> MutantSearch<'a> {
         let mut smallest: Option<(FaultRun, Finding)> = None;
         let (mut runs, mut events) = (0, 0);
         let (mut runs_before, mut events_before, mut started) = (0, 0, Instant::now());
-        while events < self.args.budget_events && (catches.len() as u64) < self.args.catches {
+        while events < self.args.budget_per_switch() && (catches.len() as u64) < self.args.catches {
             let number = plan.nth(runs);
             let Some(run) = plan.run(number, self.stop) else {
                 break;

@@ -1,0 +1,388 @@
+//! Describes the decisions of edited rules, their harm, and the mistakes in their texts.
+
+use super::errors::Localized;
+use super::{Description, Importance, Language, description, entry_text};
+use crate::edits::{
+    Clause, Decision, Expression, Harm, Name, ParseError, Problem, RuleName, Type, Value, rule_behind,
+};
+use crate::id::node_name;
+use crate::{EntryText, Event, EventKind, Journal, Record};
+
+/// The effects of a decision follow it within this many records.
+const EFFECTS_MAX: u64 = 16;
+
+/// The name of a rule for people: "Grant a vote".
+#[must_use]
+pub const fn rule_title(language: Language, rule: RuleName) -> &'static str {
+    match rule {
+        RuleName::NewTerm => language.choose("Move to a new term", "Den Term wechseln"),
+        RuleName::Vote => language.choose("Grant a vote", "Eine Stimme geben"),
+        RuleName::Win => language.choose("Win an election", "Eine Wahl gewinnen"),
+        RuleName::Accept => language.choose("Accept entries", "Einträge annehmen"),
+        RuleName::Delete => language.choose("Delete entries", "Einträge löschen"),
+        RuleName::Commit => language.choose("Commit as leader", "Als Leader committen"),
+        _ => language.choose("Commit as follower", "Als Follower committen"),
+    }
+}
+
+/// A value as it is written in a rule.
+#[must_use]
+pub fn rule_value(value: Value) -> String {
+    match value {
+        Value::Number(number) => number.to_string(),
+        Value::Bool(value) => value.to_string(),
+        Value::Node(node) => node_name(node).to_string(),
+        Value::Rpc(kind) => format!("{kind:?}"),
+        _ => "none".to_owned(),
+    }
+}
+
+/// What a node does because of a decision: "votes for A".
+#[must_use]
+pub fn decision_says(language: Language, decision: &Decision) -> String {
+    let value = |name| rule_value(decision.inputs.get(name));
+    let from = decision
+        .from
+        .map(|node| node_name(node).to_string())
+        .unwrap_or_default();
+    let (term, ours, votes, nodes) = (
+        value(Name::Term),
+        value(Name::CurrentTerm),
+        value(Name::Votes),
+        value(Name::Nodes),
+    );
+    let (index, n, commit) = (value(Name::Index), value(Name::N), rule_value(decision.result));
+    match (decision.rule, decision.result.is_true()) {
+        (RuleName::NewTerm, true) => tr!(
+            language,
+            "forgets its vote and follows in term {term}",
+            "vergisst seine Stimme und folgt in Term {term}"
+        ),
+        (RuleName::NewTerm, false) => tr!(language, "stays in term {ours}", "bleibt in Term {ours}"),
+        (RuleName::Vote, true) => tr!(language, "votes for {from}", "stimmt für {from}"),
+        (RuleName::Vote, false) => tr!(language, "does not vote for {from}", "stimmt nicht für {from}"),
+        (RuleName::Win, true) => tr!(
+            language,
+            "wins with {votes} of {nodes} votes",
+            "gewinnt mit {votes} von {nodes} Stimmen"
+        ),
+        (RuleName::Win, false) => tr!(
+            language,
+            "has not won with {votes} of {nodes} votes",
+            "hat mit {votes} von {nodes} Stimmen nicht gewonnen"
+        ),
+        (RuleName::Accept, true) => tr!(
+            language,
+            "accepts an append from {from}",
+            "nimmt eine Append-Nachricht von {from} an"
+        ),
+        (RuleName::Accept, false) => tr!(
+            language,
+            "refuses an append from {from}",
+            "lehnt eine Append-Nachricht von {from} ab"
+        ),
+        (RuleName::Delete, true) => tr!(
+            language,
+            "deletes its log from entry {index} on",
+            "löscht sein Log ab Eintrag {index}"
+        ),
+        (RuleName::Delete, false) => tr!(
+            language,
+            "keeps its entry {index}",
+            "behält seinen Eintrag {index}"
+        ),
+        (RuleName::Commit, true) => tr!(language, "commits up to entry {n}", "committet bis Eintrag {n}"),
+        (RuleName::Commit, false) => tr!(
+            language,
+            "does not commit entry {n}",
+            "committet Eintrag {n} nicht"
+        ),
+        _ if decision.result == decision.inputs.get(Name::CommitIndex) => tr!(
+            language,
+            "keeps its commit index at {commit}",
+            "lässt seinen Commit-Index bei {commit}"
+        ),
+        _ => tr!(
+            language,
+            "raises its commit index to {commit}",
+            "erhöht seinen Commit-Index auf {commit}"
+        ),
+    }
+}
+
+/// What the paper's rule decides instead, and why: "the paper's rule refuses: the request is from an old term".
+#[must_use]
+pub fn paper_says(language: Language, decision: &Decision) -> String {
+    let number = |name| decision.inputs.get(name).number().unwrap_or_default();
+    let from = decision
+        .from
+        .map(|node| node_name(node).to_string())
+        .unwrap_or_default();
+    let (term, ours) = (number(Name::Term), number(Name::CurrentTerm));
+    let word = |english, german| language.choose(english, german).to_owned();
+    let paper = Expression::of_paper(decision.rule);
+    let failed = (paper.clauses().iter()).position(|clause| !clause.evaluate(&decision.inputs).is_true());
+    let why = match (decision.rule, failed) {
+        (RuleName::Follow, _) => {
+            let commit = rule_value(decision.by_paper);
+            return tr!(
+                language,
+                "the paper’s rule gives {commit}",
+                "die Regel des Papers ergibt {commit}"
+            );
+        }
+        (RuleName::NewTerm, None) => tr!(
+            language,
+            "the message has the later term {term}",
+            "die Nachricht hat den späteren Term {term}"
+        ),
+        (RuleName::NewTerm, _) => tr!(
+            language,
+            "term {term} is not later than its own",
+            "Term {term} ist nicht später als sein eigener"
+        ),
+        (RuleName::Vote | RuleName::Accept, Some(0)) => tr!(
+            language,
+            "{from}’s term {term} is older than term {ours}",
+            "Term {term} von {from} ist älter als Term {ours}"
+        ),
+        (RuleName::Vote, Some(1)) => {
+            let vote = rule_value(decision.inputs.get(Name::VotedFor));
+            tr!(
+                language,
+                "its vote in term {ours} went to {vote}",
+                "seine Stimme in Term {ours} ging an {vote}"
+            )
+        }
+        (RuleName::Vote, Some(_)) if number(Name::LastLogTerm) < number(Name::MyLastLogTerm) => tr!(
+            language,
+            "{from}’s log ends in an older term",
+            "das Log von {from} endet in einem älteren Term"
+        ),
+        (RuleName::Vote, Some(_)) => tr!(
+            language,
+            "{from}’s log is shorter",
+            "das Log von {from} ist kürzer"
+        ),
+        (RuleName::Vote, None) => tr!(
+            language,
+            "{from}’s log is at least as up to date",
+            "das Log von {from} ist mindestens so aktuell"
+        ),
+        (RuleName::Win, None) => word("that is a majority", "das ist eine Mehrheit"),
+        (RuleName::Win, _) => word("that is no majority", "das ist keine Mehrheit"),
+        (RuleName::Accept, None) => word(
+            "the logs match before the sent entries",
+            "die Logs stimmen vor den gesendeten Einträgen überein",
+        ),
+        (RuleName::Accept, _) => {
+            let index = number(Name::PrevLogIndex);
+            tr!(
+                language,
+                "it lacks {from}’s entry {index}",
+                "ihm fehlt Eintrag {index} von {from}"
+            )
+        }
+        (RuleName::Delete, None) => tr!(
+            language,
+            "{from} has another entry there",
+            "{from} hat dort einen anderen Eintrag"
+        ),
+        (RuleName::Delete, _) => tr!(
+            language,
+            "{from} has the same entry there",
+            "{from} hat dort denselben Eintrag"
+        ),
+        (_, None) => word(
+            "a majority stores it, and it is of this term",
+            "eine Mehrheit speichert ihn, und er ist aus diesem Term",
+        ),
+        (_, Some(0)) => word(
+            "no majority is known to store it",
+            "soweit bekannt, speichert ihn keine Mehrheit",
+        ),
+        (_, Some(_)) => word(
+            "the entry is of an older term",
+            "der Eintrag ist aus einem älteren Term",
+        ),
+    };
+    let does = match (decision.rule, decision.by_paper.is_true()) {
+        (RuleName::NewTerm, true) => language.choose("takes the term", "übernimmt den Term"),
+        (RuleName::NewTerm, false) => language.choose("changes nothing", "ändert nichts"),
+        (RuleName::Vote | RuleName::Accept, true) => language.choose("agrees", "stimmt zu"),
+        (RuleName::Vote | RuleName::Accept, false) => language.choose("refuses", "lehnt ab"),
+        (RuleName::Win, true) => language.choose("makes it leader", "macht ihn zum Leader"),
+        (RuleName::Delete, true) => language.choose("deletes the entry", "löscht den Eintrag"),
+        (RuleName::Delete, false) => language.choose("keeps the entry", "behält den Eintrag"),
+        (_, true) => language.choose("commits it", "committet ihn"),
+        (_, false) => language.choose("waits", "wartet"),
+    };
+    tr!(
+        language,
+        "the paper’s rule {does}: {why}",
+        "die Regel des Papers {does}: {why}"
+    )
+}
+
+/// A clause with a value after each name: "lastLogTerm 2 > myLastLogTerm 3 is false".
+#[must_use]
+pub fn quote_clause(language: Language, clause: &Clause<'_>, decision: &Decision) -> String {
+    let text = clause.with_values(&decision.inputs, &|name, value| {
+        format!("{name} {}", rule_value(value))
+    });
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let value = rule_value(clause.evaluate(&decision.inputs));
+    tr!(language, "{text} is {value}", "{text} ist {value}")
+}
+
+/// Quotes the clause of an edited rule that decides, unless it is a constant or the edit has only dropped one.
+fn quote(language: Language, decision: &Decision) -> Option<String> {
+    let (ours, paper) = (
+        Expression::parse(decision.rule, &decision.text).ok()?,
+        Expression::of_paper(decision.rule),
+    );
+    let (clauses, old) = (ours.clauses(), paper.clauses());
+    let decides = |clause: &&Clause<'_>| {
+        let is_new = !old.iter().any(|old| old.is_same_as(clause));
+        let is_constant = clause.with_values(&decision.inputs, &|_, _| String::new()) == clause.text;
+        is_new && !is_constant && (clauses.len() == 1 || clause.evaluate(&decision.inputs) == decision.result)
+    };
+    Some(quote_clause(language, clauses.iter().find(decides)?, decision))
+}
+
+fn reason(language: Language, decision: &Decision) -> String {
+    let paper = paper_says(language, decision);
+    match quote(language, decision) {
+        Some(quote) => tr!(
+            language,
+            "in your rule, {quote}; {paper}",
+            "in deiner Regel gilt: {quote}; {paper}"
+        ),
+        None => paper,
+    }
+}
+
+pub(super) fn decided(language: Language, who: &str, decision: &Decision) -> Description {
+    let says = decision_says(language, decision);
+    let says = tr!(language, "{says}, by your rule", "{says}, nach deiner Regel");
+    description(who, says, Importance::Main).because(reason(language, decision))
+}
+
+/// Returns the decision of an edited rule that has led to an event, if the paper's rule would not have.
+#[must_use]
+pub fn departure_behind<'a>(journal: &'a Journal, record: &Record) -> Option<&'a Decision> {
+    let rule = rule_behind(record)?;
+    let earlier = (record.id.0.saturating_sub(EFFECTS_MAX)..record.id.0).rev();
+    let mut earlier = earlier.filter_map(|id| journal.get(crate::EventId(id)));
+    earlier.find_map(|other| match &other.what {
+        EventKind::Node(Event::RuleDecided(decision))
+            if decision.rule == rule && other.node == record.node =>
+        {
+            (other.causes.as_slice().last() == record.causes.as_slice().last()).then_some(&**decision)
+        }
+        _ => None,
+    })
+}
+
+/// The usual reason of an event assumes the paper's rule.
+pub(super) fn explain_by_edit(
+    language: Language,
+    journal: &Journal,
+    record: &Record,
+    description: &mut Description,
+) {
+    if let Some(decision) = departure_behind(journal, record) {
+        description.why = Some(reason(language, decision));
+    }
+}
+
+/// What edited rules do in the run that was found, as a sentence without its full stop.
+#[must_use]
+pub const fn verdict(language: Language, harm: &Harm) -> &'static str {
+    match harm {
+        Harm::LostWrite { .. } => language.choose(
+            "Your Raft loses a confirmed write",
+            "Dein Raft verliert einen bestätigten Schreibzugriff",
+        ),
+        Harm::TwoLeaders { .. } => language.choose(
+            "Your Raft elects two leaders in one term",
+            "Dein Raft wählt zwei Leader in einem Term",
+        ),
+        Harm::DifferentEntries { .. } => language.choose(
+            "Your Raft applies different entries at one index",
+            "Dein Raft wendet an einem Index verschiedene Einträge an",
+        ),
+        Harm::Stuck { .. } => language.choose("Your Raft gets stuck", "Dein Raft bleibt stecken"),
+    }
+}
+
+/// The details of a harm, as a sentence without its full stop.
+#[must_use]
+pub fn harm_says(language: Language, harm: &Harm) -> String {
+    match harm {
+        Harm::LostWrite { command, leader, .. } => {
+            let (write, leader) = (format!("“{command}”"), node_name(*leader));
+            tr!(language, "The client was told that {write} is done, but leader {leader} has committed a log without it", "Dem Client wurde {write} bestätigt, aber Leader {leader} hat ein Log ohne diesen Eintrag committet")
+        }
+        Harm::TwoLeaders { term, nodes } => {
+            let [first, second] = nodes.map(node_name);
+            tr!(language, "{first} and {second} have both won term {term}", "{first} und {second} haben beide Term {term} gewonnen")
+        }
+        Harm::DifferentEntries { index, applied } => {
+            let [(a, first), (b, second)] = applied.each_ref().map(|(node, text)| (node_name(*node), applied_text(language, text)));
+            tr!(language, "As entry {index}, {a} has applied {first}, and {b} has applied {second}", "Als Eintrag {index} hat {a} {first} angewendet, {b} aber {second}")
+        }
+        Harm::Stuck { .. } => language.choose(
+            "A majority is connected, but commits nothing for 200 election timeouts. With the paper’s rules, it does",
+            "Eine Mehrheit ist verbunden, committet aber 200 Wahl-Timeouts lang nichts. Mit den Regeln des Papers tut sie es",
+        ).to_owned(),
+    }
+}
+
+fn applied_text(language: Language, text: &EntryText) -> String {
+    match text {
+        EntryText::Blank => language.choose("a no-op", "ein No-op").to_owned(),
+        other => format!("“{}”", entry_text(other, language)),
+    }
+}
+
+impl Localized for ParseError {
+    fn german(&self) -> String {
+        let found = &self.found;
+        let place = if found.is_empty() {
+            "am Ende".to_owned()
+        } else {
+            format!("vor „{found}“")
+        };
+        let words = |value_type| match value_type {
+            Type::Number => "eine Zahl",
+            Type::Bool => "wahr oder falsch",
+            Type::Node => "ein Knoten",
+            Type::Rpc => "eine Art von Nachricht",
+            _ => "kein Wert",
+        };
+        match self.problem {
+            Problem::TooLong => format!(
+                "eine Regel darf höchstens {} Zeichen haben",
+                Expression::BYTES_MAX
+            ),
+            Problem::TooDeep => format!(
+                "eine Regel darf höchstens {}-fach verschachtelt sein",
+                Expression::DEPTH_MAX
+            ),
+            Problem::NumberTooLarge => format!("die Zahl „{found}“ ist zu groß"),
+            Problem::Unknown(Some(meant)) => {
+                format!("diese Regel kennt „{found}“ nicht; meinst du „{meant}“?")
+            }
+            Problem::Unknown(None) => format!("diese Regel kennt „{found}“ nicht"),
+            Problem::ValueExpected => format!("{place} fehlt ein Name oder eine Zahl"),
+            Problem::Expected(text) => format!("{place} fehlt „{text}“"),
+            Problem::WrongType { found: is, needed } => format!(
+                "„{found}“ ist {}, hier passt aber nur: {}",
+                words(is),
+                words(needed)
+            ),
+            _ => format!("„{found}“ kann hier nicht stehen; verbinde Bedingungen mit „and“ oder „or“"),
+        }
+    }
+}
