@@ -1004,14 +1004,57 @@ const AREAS: Record<string, Checks> = {
     },
   },
 
+  rules: {
+    "rewrite-invitation rule-prepared bet-loses-data rule-watch continue rule-share rule-restore": async ({ user, page }) => {
+      await visit(page, "gallery");
+      await user.press("rewrite-invitation");
+      await user.press("rule-prepared", ":nth-child(2)");
+      await user.press("bet-loses-data");
+      await expect(page.locator('[data-verdict="unsafe"]')).toContainText("You win your bet", { timeout: 50_000 });
+      await user.press("rule-watch");
+      await expect(page.locator('[data-command="continue"]')).toBeVisible({ timeout: 50_000 });
+      await user.press("continue");
+      await says(page, "[data-caption]", "two leaders in one term");
+      await user.press("rule-share");
+      await closeDialog(page);
+      await user.press("rule-restore");
+      await shows(page, "[data-rewritten]", 0);
+    },
+    "tab-rules rule-edit rule-cancel field:rule-text rule-try bet-works rule-stop-search rule-test bet-gets-stuck": async ({ user, cluster, page }) => {
+      await user.press("tab-rules");
+      await user.press("rule", ':is([data-rule="follow"] *)');
+      await user.press("rule-edit");
+      await user.press("rule-cancel");
+      await user.press("rule-edit");
+      await user.write("field:rule-text", "0");
+      // The first worker never gets its program, so its search cannot end before it is cancelled.
+      await page.evaluate(() => {
+        const { compile } = WebAssembly;
+        WebAssembly.compile = () => ((WebAssembly.compile = compile), new Promise(() => {}));
+      });
+      await user.press("rule-try");
+      await user.press("bet-works");
+      await user.press("rule-stop-search");
+      await user.press("rule-test");
+      await user.press("bet-gets-stuck");
+      await shows(page, "[data-verdict]");
+      expect((await cluster.recording()).actions).toMatchObject([{ action: { do: "edit_rule", rule: "follow", text: "0" } }]);
+    },
+  },
+
   search: {
-    "find field:goal field:rule find-begin find-cancel find-open": async ({ user, page }) => {
+    "rules rule rule-switches rule-switch find field:goal find-begin find-cancel find-open": async ({ user, page }) => {
       await user.press("find");
       // Correct Raft never reaches this goal.
       await user.choose("field:goal", "election-safety");
       await user.press("find-begin");
       await user.press("find-cancel");
-      await user.choose("field:rule", "one_vote_per_term");
+      await closeDialog(page);
+      await user.press("rules");
+      await user.press("rule", ':is([data-rule="vote"] *)');
+      await user.press("rule-switches");
+      await user.press("rule-switch");
+      await user.press("find");
       await user.press("find-begin");
       await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
       await user.press("find-open");
@@ -1146,7 +1189,7 @@ const ELSEWHERE: Record<string, string> = {
 };
 
 /** These areas run only with `--all`. Their controls mostly change what is shown, and other specs press them daily. */
-const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
+const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
 
 const namesOf = (checks: Checks) => Object.keys(checks).flatMap((names) => names.split(" "));
 const KNOWN = [...Object.values({ ...AREAS, ...OTHER_PAGES }).flatMap(namesOf), ...Object.keys(ELSEWHERE)];

@@ -142,7 +142,7 @@ export function places({ compact, query = "" }: { compact: boolean; query?: stri
   return [
     pausedLab(query),
     why,
-    ...["feed", "laws", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
+    ...["feed", "rules", "laws", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
     legend,
     link,
     node,

@@ -7,9 +7,16 @@ const dialog = (lab: Lab) => lab.page.locator('[data-dialog="find"]');
 const state = (lab: Lab) => dialog(lab).locator("[data-find]");
 
 async function seek(lab: Lab, goal: string, rule = ""): Promise<void> {
+  if (rule) {
+    await lab.panel("rules");
+    const head = lab.page.locator('[data-rule="vote"] .rule-head');
+    await lab.pause();
+    if ((await head.getAttribute("aria-expanded")) === "false") await head.click();
+    await lab.page.locator('[data-switches="vote"] summary').click();
+    await lab.page.locator(`[data-switch="${rule}"] label`).click();
+  }
   await lab.page.locator("body").press("/");
   await expect(dialog(lab)).toBeVisible();
-  if (rule) await chooseOption(dialog(lab).locator('[data-field="rule"]'), rule);
   await chooseOption(dialog(lab).locator('[data-field="goal"]'), goal);
   await lab.command("find-begin").click();
 }

@@ -1,14 +1,14 @@
 //! Finds a run that meets a goal, then shrinks it, in small steps. The caller decides when to stop.
 
-use crate::messages::{Report, SearchRequest, Stage};
+use crate::messages::{EditRequest, Report, SearchRequest, Stage};
+use raft_sim::edits::EditSearch;
+use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
 use raft_sim::search::{Found, Search, SearchProgress};
 use raft_sim::shrink::{Shrink, ShrinkProgress};
-use raft_sim::{EventId, Micros, Recording};
+use raft_sim::{EventId, Recording};
 
-/// The simulated length of each run.
-const SIMULATED_TIME_PER_RUN: Micros = Micros::from_millis(20_000);
 /// Maximum number of events to simulate while shrinking. More events would take long and hardly make the run
 /// smaller.
 const SHRINK_EVENTS_MAX: u64 = 3_000_000;
@@ -29,6 +29,8 @@ pub struct Finder {
 enum Phase {
     Search(Box<Search>),
     Shrink(Box<Shrink>),
+    /// This search shrinks its finds itself.
+    Edits(Box<EditSearch>),
     Over(Stage),
 }
 
@@ -40,21 +42,35 @@ impl Finder {
     pub fn new(request: &SearchRequest) -> Result<Self, String> {
         let goal = Goal::parse(&request.goal).map_err(|error| error.to_string())?;
         let first = u64::from_str_radix(&request.first, 16).map_err(|error| error.to_string())?;
-        let mut search = Search::new(goal, first..u64::MAX, SIMULATED_TIME_PER_RUN);
-        if !request.rule.is_empty() {
-            let rule = Mutant::named(&request.rule).ok_or_else(|| request.rule.clone())?;
-            search = search.with(|settings| rule.switch_off(settings));
-        }
-        Ok(Self {
+        let rules = request
+            .rule
+            .split_whitespace()
+            .map(|name| Mutant::named(name).ok_or(name));
+        let rules: Vec<_> = rules.collect::<Result<_, _>>()?;
+        let search = Search::new(goal, first..u64::MAX, FaultRun::LENGTH)
+            .with_profiles(FaultProfile::swarm)
+            .with(move |settings| rules.iter().for_each(|rule| rule.switch_off(settings)));
+        Ok(Self::starting_with(goal, Phase::Search(Box::new(search))))
+    }
+
+    /// Starts a search for the harm of rewritten rules. It reports a run only when it is over.
+    #[must_use]
+    pub fn for_edits(request: &EditRequest) -> Self {
+        let search = EditSearch::new(&request.0, 0, EditSearch::EVENTS);
+        Self::starting_with(Goal::AnyLaw, Phase::Edits(Box::new(search)))
+    }
+
+    const fn starting_with(goal: Goal, phase: Phase) -> Self {
+        Self {
             goal,
-            phase: Phase::Search(Box::new(search)),
+            phase,
             tried: 0,
             events: 0,
             number: 0,
             actions_before: 0,
             best: None,
             reported: false,
-        })
+        }
     }
 
     /// Simulates about `events_max` events. Returns whether there is more to do.
@@ -83,6 +99,23 @@ impl Finder {
                     self.phase = Phase::Over(Stage::Done);
                 }
             }
+            Phase::Edits(search) => {
+                let (until, mut goes_on) = (search.events() + events_max, true);
+                while goes_on && search.events() < until {
+                    goes_on = search.step();
+                }
+                (self.tried, self.events) = (search.runs(), search.events());
+                if !goes_on {
+                    self.best = search
+                        .finding()
+                        .map(|found| (found.recording.clone(), found.event));
+                    self.phase = Phase::Over(if self.best.is_some() {
+                        Stage::Done
+                    } else {
+                        Stage::NotFound
+                    });
+                }
+            }
             Phase::Over(_) => {}
         }
         !matches!(self.phase, Phase::Over(_))
@@ -104,7 +137,7 @@ impl Finder {
         let to_u32 = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
         let mut report = Report {
             stage: match &self.phase {
-                Phase::Search(_) => Stage::Searching,
+                Phase::Search(_) | Phase::Edits(_) => Stage::Searching,
                 Phase::Shrink(_) => Stage::Shrinking,
                 Phase::Over(stage) => *stage,
             },

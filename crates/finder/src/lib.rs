@@ -7,7 +7,7 @@ mod finder;
 mod messages;
 
 pub use finder::Finder;
-pub use messages::{Report, SearchRequest, Stage, next_run_number};
+pub use messages::{EditRequest, Report, SearchRequest, Stage, next_run_number};
 
 /// The old name of [`SearchRequest`].
 #[deprecated(note = "use `SearchRequest`")]

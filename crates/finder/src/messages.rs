@@ -3,16 +3,40 @@
 //! Run numbers are hexadecimal strings, because JavaScript rounds numbers above 2^53.
 
 use raft_sim::EventId;
+use raft_sim::edits::{Expression, RuleName};
 
 /// Tells the worker which kind of run to find.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchRequest {
     /// The name of a [`raft_sim::goal::Goal`].
     pub goal: String,
-    /// The name of the [`raft_sim::mutants::Mutant`] that switches off a rule of Raft, or an empty string.
+    /// The names of the [`raft_sim::mutants::Mutant`]s that switch off rules of Raft, separated by spaces.
     pub rule: String,
     /// The number of the run with which the search starts, in hexadecimal digits.
     pub first: String,
+}
+
+/// Tells the worker to search for the harm of rewritten rules.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EditRequest(pub Vec<Expression>);
+
+impl EditRequest {
+    /// Converts the request to strings, for the worker: the name and the text of each rule.
+    #[must_use]
+    pub fn to_strings(&self) -> Vec<String> {
+        let pairs = self.0.iter().flat_map(|edit| [edit.rule().name(), edit.text()]);
+        pairs.map(str::to_owned).collect()
+    }
+
+    /// Converts the strings of [`Self::to_strings`] back. Returns `None` if they are not such a request.
+    #[must_use]
+    pub fn from_strings(strings: &[String]) -> Option<Self> {
+        let edits = strings.chunks(2).map(|pair| match pair {
+            [name, text] => Expression::parse(RuleName::named(name)?, text).ok(),
+            _ => None,
+        });
+        edits.collect::<Option<_>>().map(Self)
+    }
 }
 
 /// The state of a search.

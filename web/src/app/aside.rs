@@ -59,6 +59,7 @@ impl App {
                 &link.callback(Msg::Preferences),
             ),
             Panel::Logs => self.panels.logs.view(&self.lab, &link.callback(Msg::Given)),
+            Panel::Rules => self.panels.rules.view(page),
             Panel::Legend => html! { <Legend /> },
             Panel::Task => task::view(page, &self.lessons.tour.onpress()),
             Panel::Feed | Panel::Spacetime => Html::default(),
@@ -172,6 +173,7 @@ impl App {
                 if self.lab.modes().challenge().is_some() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
                 if !self.layout.compact && (open == Panel::Logs || self.shown.facts.has_given_logs) { { tab("tab-logs", Panel::Logs, LOGS.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
+                { tab("tab-rules", Panel::Rules, Command::Rules.label().into()) }
                 if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }
                 { tab("tab-spacetime", Panel::Spacetime, if has_more { why_texts::SPACETIME } else { MORE }.into()) }

@@ -110,6 +110,7 @@ impl App {
                 layout.show(Panel::Feed);
             }
             Command::Settings => layout.show(Panel::Settings),
+            Command::Rules => layout.show(Panel::Rules),
             Command::Metrics => layout.toggle(Panel::Metrics),
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),

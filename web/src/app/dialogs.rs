@@ -41,7 +41,7 @@ impl App {
         let onchoose = page.on(|command| Request::Choose(Choice::Command(command)));
         match overlay {
             Overlay::Find => html! {
-                <Find search={self.panels.search.clone()} {onclose}
+                <Find search={self.panels.search.clone()} off={self.shown.invariants.off.clone()} {onclose}
                       onopen={link.batch_callback(|(recording, event)| vec![Msg::Request(Request::ShowAll), Msg::Request(Request::OpenRun(Box::new(recording), Some(event)))])} />
             },
             Overlay::Share => {

@@ -90,7 +90,7 @@ impl App {
         }
         let bounds = host.get_bounding_client_rect();
         // The notice about a disabled rule needs extra space.
-        let off = !self.shown.invariants.off.is_empty();
+        let off = self.shown.invariants.has_warning();
         let insets = if self.embed.is_some() || self.is_newcomer() {
             Insets {
                 top: 2.0,

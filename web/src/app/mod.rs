@@ -33,6 +33,7 @@ use crate::features::menu::state::{self as menu, Menu};
 use crate::features::pointer::{self, Pointer};
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::Request;
+use crate::features::rules::state::{self as rules, RulesPanel};
 use crate::features::runs::start::Start;
 use crate::features::runs::{self, Runs};
 use crate::features::scenes::state::ScenePlayer;
@@ -72,6 +73,7 @@ pub enum Msg {
     Pointer(pointer::Msg),
     Popovers(popovers::Msg),
     Preferences(preferences::Msg),
+    Rules(rules::Msg),
     Runs(runs::Msg),
     Settings(settings::Msg),
     SidePanel(side_panel::Msg),
@@ -129,6 +131,7 @@ struct Panels {
     diagram: DiagramPanel,
     why: Why,
     logs: Editor,
+    rules: RulesPanel,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -172,6 +175,7 @@ impl Component for App {
                 diagram: DiagramPanel::new(link.callback(Msg::Spacetime)),
                 why: Why::new(link.callback(Msg::Why)),
                 logs: Editor::default(),
+                rules: RulesPanel::new(link.callback(Msg::Rules)),
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),
@@ -219,7 +223,7 @@ impl Component for App {
         }
         self.run_frames();
         if render {
-            let off = self.shown.invariants.off.len();
+            let had_warning = self.shown.invariants.has_warning();
             self.controls.comparison.prepare(&self.lab);
             if self.framing() != self.framing {
                 self.measure();
@@ -227,7 +231,7 @@ impl Component for App {
             self.paint(true);
             self.run_frames();
             self.refresh();
-            if self.shown.invariants.off.len() != off {
+            if self.shown.invariants.has_warning() != had_warning {
                 self.measure();
             }
         }
@@ -258,7 +262,7 @@ impl Component for App {
             self.run_frames();
         }
         // The line about a disabled rule and a link's note can be measured only after they are rendered.
-        let has_notes = !self.shown.invariants.off.is_empty() || !self.lab.history().note().is_empty();
+        let has_notes = self.shown.invariants.has_warning() || !self.lab.history().note().is_empty();
         let is_stale = has_notes || self.controls.comparison.is_open() || self.framing() != self.framing;
         if is_stale && self.measure() {
             // The command form follows the client to its new position.
@@ -274,6 +278,7 @@ impl Component for App {
         anchors::publish(&self.stage);
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
+        self.panels.rules.after_rendering(self.layout.shows(Panel::Rules));
         crate::ui::widgets::blur_disabled_control();
         self.listeners.focus.restore();
     }

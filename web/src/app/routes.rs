@@ -2,8 +2,9 @@
 
 use crate::app::App;
 use crate::browser::address;
-use crate::features::layout::Overlay;
+use crate::features::layout::{Overlay, Panel};
 use crate::features::request::{Reply, Request};
+use crate::features::rules::state as rules;
 use crate::features::runs::start::shown;
 use crate::features::tour::state::{self as tour, PendingAction};
 use crate::features::tour::view::{Press, Section};
@@ -90,6 +91,12 @@ impl App {
             self.panels
                 .logs
                 .open_address(fragment, &mut self.lab, &mut self.runs)
+        } else if let Some(rule) = rules::route(fragment) {
+            self.runs.settle(&mut self.lab);
+            self.panels.rules.choose(rule);
+            // A reload restores the run, as in the lab.
+            address::set_fragment(None);
+            Reply::from(Request::ShowAll).and(Request::Show(Panel::Rules))
         } else if fragment.contains("run=") {
             self.runs.open_link(fragment, &mut self.lab)
         } else if let Some(reply) = self

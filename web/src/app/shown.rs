@@ -199,7 +199,9 @@ impl App {
         } else if let Some(answer) = self.lab.modes().given.result(self.lab.history()) {
             shown.narration = answer.says;
         }
-        let changed = shown != self.shown;
+        let has_new_rule =
+            self.layout.shows(Panel::Rules) && self.panels.rules.follow(&self.lab, shown.caption.event);
+        let changed = has_new_rule || shown != self.shown;
         self.shown = shown;
         if let Some(embedded) = &mut self.embed {
             embedded.notify_host(&self.lab, self.runs.is_ready());

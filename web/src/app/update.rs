@@ -78,6 +78,7 @@ impl App {
             Msg::Members(msg) => members::update(msg, lab),
             Msg::Pointer(msg) => controls.pointer.update(msg, lab, &mut self.stage, newcomer),
             Msg::Popovers(msg) => controls.popovers.update(msg, lab, layout),
+            Msg::Rules(msg) => panels.rules.update(msg, lab, runs),
             Msg::Settings(msg) => settings::update(msg, lab, runs),
             Msg::Tour(msg) => lessons.tour.update(msg, lab, runs, layout.overlay.is_some()),
             Msg::Why(msg) => panels.why.update(msg, lab, &mut panels.diagram, layout),
@@ -173,7 +174,10 @@ impl App {
                 lab.change(|parts, modes| modes.opening.go_to_sentence(parts, number));
             }
             Request::Play(play) => lab.play(play),
-            Request::SeekEvent(event) => lab.seek_event(event),
+            Request::SeekEvent(event) => {
+                lab.seek_event(event);
+                self.panels.rules.note_sentence(event, lab);
+            }
             Request::Select(selection) => side_panel::select(selection, lab, layout),
             Request::NodeMenu(node) => self.controls.popovers.open_menu(node),
             Request::Ask(question) => return self.handle_user(Msg::Why(why::Msg::Ask(question))),
@@ -193,7 +197,10 @@ impl App {
             }
             Request::OpenLesson(link) => return user_lesson::open(link, lab, runs),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
-            Request::Loaded => gallery::forget_card(lab, layout.overlay.as_ref()),
+            Request::Loaded => {
+                gallery::forget_card(lab, layout.overlay.as_ref());
+                self.panels.rules.note_opened_run(lab, layout);
+            }
             Request::StartAtAddress => self.start_at_address(),
             Request::FollowAddress => self.follow_address(),
             Request::Confirm(text) => self.sharing.export.confirm(text, lab),
@@ -223,6 +230,7 @@ impl App {
         locale::choose(language);
         self.stage = Stage::new();
         self.listeners.stage_size = None;
+        self.panels.rules.discard_texts();
         self.lab.change(|parts, _| parts.narration.discard_texts());
     }
 }

@@ -9,6 +9,7 @@ use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::view::violation_line;
+use crate::features::invariants::content::InvariantsView;
 use crate::features::invariants::view::rule_off;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::live::view::{LiveBanner, LiveView};
@@ -18,8 +19,9 @@ use crate::features::opening::view as opening;
 use crate::features::page::Page;
 use crate::features::paper::state as paper;
 use crate::features::present::state as present;
-use crate::features::remedy::remedy;
+use crate::features::remedy::{continue_button, remedy};
 use crate::features::request::Request;
+use crate::features::rules::texts as rules_texts;
 use crate::features::scenes::view as scenes;
 use crate::features::settings::state as settings;
 use crate::features::share::export::clip_view;
@@ -149,7 +151,7 @@ impl App {
                 </div>
                 }
                 if let Some(line) = violation_line(&self.lab, &self.shown.invariants) { { line } }
-                else if !self.shown.invariants.off.is_empty() { { self.rules_off(self.onenable(ctx).as_ref()) } }
+                else if self.shown.invariants.has_warning() { { self.rules_off(self.onenable(ctx).as_ref()) } }
                 if !self.lab.history().note().is_empty() { { moments::note_view(page, &self.sharing.export.onannotation()) } }
                 if self.has_writing_switch() { { writing::switch(page) } }
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>
@@ -169,6 +171,7 @@ impl App {
                         <p class="caption-why">
                             { &caption.why }
                             { remedy(page, caption.remedy.as_ref()) }
+                            if caption.waits { { continue_button(page) } }
                             if let Some(event) = caption.explained {
                                 <button type="button" class="why-link" data-command="why-caption" data-why={event.0.to_string()}>
                                     { i18n::WHY_BUTTON.now() }
@@ -211,7 +214,11 @@ impl App {
     }
 
     fn rules_off(&self, onenable: Option<&Callback<MouseEvent>>) -> Html {
-        let off = self.shown.invariants.off.iter();
+        let InvariantsView { off, edited, .. } = &*self.shown.invariants;
+        if !edited.is_empty() {
+            return html! { <p class="rule-off" data-rewritten="">{ rules_texts::rewritten(edited) }</p> };
+        }
+        let off = off.iter();
         off.map(|mutant| html! { <p class="rule-off" key={mutant.name}>{ rule_off(mutant, onenable) }</p> })
             .collect()
     }

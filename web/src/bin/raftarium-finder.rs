@@ -5,7 +5,7 @@
 //! The native build does nothing. On the command line, use `raftarium search` instead.
 
 use js_sys::{Array, Date, Function};
-use raftarium_finder::{Finder, Report, SearchRequest};
+use raftarium_finder::{EditRequest, Finder, Report, SearchRequest};
 use std::cell::RefCell;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -42,14 +42,21 @@ fn send_report(report: Report) {
     });
 }
 
-/// Starts a search from a serialized [`SearchRequest`]. Must be called before [`search_step`]. `on_report` is
+/// Starts a search from a serialized [`SearchRequest`] or [`EditRequest`]. Must be called before [`search_step`]. `on_report` is
 /// called with every report.
 #[wasm_bindgen]
 pub fn search_begin(order: Vec<String>, on_report: Function) {
     ON_REPORT.with(|callback| *callback.borrow_mut() = Some(on_report));
     std::panic::set_hook(Box::new(|panic| send_report(Report::failed(panic.to_string()))));
-    let order = SearchRequest::from_strings(order).ok_or_else(|| "not an order".to_owned());
-    match order.and_then(|order| Finder::new(&order)) {
+    let finder = match (
+        EditRequest::from_strings(&order),
+        SearchRequest::from_strings(order),
+    ) {
+        (Some(edits), _) => Ok(Finder::for_edits(&edits)),
+        (None, Some(request)) => Finder::new(&request),
+        (None, None) => Err("not a request".to_owned()),
+    };
+    match finder {
         Ok(finder) => {
             let (started_at, last_report_at) = (Date::now(), Date::now());
             let begun = RunningSearch {

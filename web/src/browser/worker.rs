@@ -8,7 +8,7 @@ use crate::browser::listen::Listener;
 use crate::browser::request_boot_resource;
 use crate::i18n;
 use js_sys::Array;
-use raftarium_finder::{Report, SearchRequest};
+use raftarium_finder::Report;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageEvent};
 
@@ -24,7 +24,7 @@ impl Worker {
     /// # Errors
     /// Returns a message for the user if the worker could not be started.
     pub async fn start(
-        order: SearchRequest,
+        request: Vec<String>,
         report_handler: impl Fn(Report) + Clone + 'static,
     ) -> Result<Self, String> {
         let inner = request_worker().await.ok_or(i18n::NO_WORKER)?;
@@ -43,8 +43,8 @@ impl Worker {
             inner,
             _listeners: [report, fault],
         };
-        let order: Array = order.into_strings().into_iter().map(JsValue::from).collect();
-        worker.inner.post_message(&order).map_err(|_| i18n::NO_WORKER)?;
+        let request: Array = request.into_iter().map(JsValue::from).collect();
+        worker.inner.post_message(&request).map_err(|_| i18n::NO_WORKER)?;
         Ok(worker)
     }
 }

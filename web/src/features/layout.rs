@@ -92,6 +92,8 @@ pub enum Panel {
     Feed,
     /// The details of the selection.
     Inspector,
+    /// The rules of figure 2.
+    Rules,
     Invariants,
     Spacetime,
     Metrics,

@@ -29,6 +29,7 @@ pub mod preferences;
 pub mod present;
 pub mod remedy;
 pub mod request;
+pub mod rules;
 pub mod runs;
 pub mod scenes;
 pub mod search;

@@ -3,6 +3,7 @@
 use crate::browser;
 use crate::features::page::Page;
 use crate::features::request::Request;
+use crate::features::rules::texts::CONTINUE;
 use crate::ui::widgets::focus;
 use raft_lab::story::caption::Remedy;
 use yew::prelude::*;
@@ -16,6 +17,14 @@ pub fn remedy(page: &Page, remedy: Option<&Remedy>) -> Html {
         Request::Act(actions.clone())
     });
     html! { <>{ " " }<button type="button" class="button remedy" data-command="remedy" {onclick}>{ label }</button></> }
+}
+
+pub fn continue_button(page: &Page) -> Html {
+    let onclick = page.on(|_: MouseEvent| {
+        focus_stage();
+        Request::Play(true)
+    });
+    html! { <>{ " " }<button type="button" class="button strong remedy" data-command="continue" {onclick}>{ CONTINUE.now() }</button></> }
 }
 
 /// A button that disappears when it is pressed passes the focus on.

@@ -120,21 +120,12 @@ pub const SWITCH_ON: Text = Text::new("Switch it on", "Einschalten");
 // ---- search for runs ----
 
 pub const FIND_HELP: Text = Text::new(
-    "The search runs clusters with random faults until one reaches your goal, then removes every action that is not needed for it.",
-    "Die Suche lässt Cluster mit zufälligen Fehlern laufen, bis einer dein Ziel erreicht, und streicht dann jede Aktion, die dafür nicht nötig ist.",
+    "The search runs clusters with random faults until one reaches your goal, then removes every action that is not needed for it. Switches that are off under Rules are off in the search, too.",
+    "Die Suche lässt Cluster mit zufälligen Fehlern laufen, bis einer dein Ziel erreicht, und streicht dann jede Aktion, die dafür nicht nötig ist. Schalter, die unter „Regeln“ aus sind, sind es auch in der Suche.",
 );
 pub const FIND_GOAL: Text = Text::new("Goal", "Ziel");
-pub const FIND_RULE: Text = Text::new("Rule to switch off", "Regel ausschalten");
-pub const ALL_RULES: Text = Text::new("none", "keine");
 pub const SITUATIONS: Text = Text::new("Situations", "Situationen");
 pub const BROKEN_INVARIANTS: Text = Text::new("Broken invariants", "Verletzte Invarianten");
-pub const RULES_OF_CORE: Text = Text::new("Raft", "Raft");
-pub const RULES_OF_DISK: Text = Text::new("The disk", "Die Platte");
-pub const RULES_OF_SESSION: Text = Text::new(
-    "The state machine and its sessions",
-    "Die Zustandsmaschine und ihre Sitzungen",
-);
-pub const RULES_OF_CLIENT: Text = Text::new("The client", "Der Client");
 pub const FIND_BEGIN: Text = Text::new("Search", "Suchen");
 pub const FIND_ANOTHER: Text = Text::new("Find another run", "Weitersuchen");
 pub const CANCEL: Text = Text::new("Cancel", "Abbrechen");

@@ -202,6 +202,8 @@ pub fn longer(node: impl Display) -> String {
     say!("{node}'s log is longer", "das Log von {node} ist länger")
 }
 
+pub const YOUR_RULE: Text = Text::new("your rule", "deine Regel");
+
 pub fn vote_result(reason: &str, voter: impl Display, granted: bool) -> String {
     if granted {
         say!("{reason}: {voter} says yes", "{reason}: {voter} sagt Ja")

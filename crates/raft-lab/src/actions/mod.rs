@@ -5,4 +5,5 @@ pub mod cluster;
 pub mod control;
 pub mod member;
 pub mod replay;
+pub mod rules;
 pub mod scene;

@@ -105,6 +105,8 @@ pub enum Command {
     /// Switch the client's routine writes on or off.
     KeepWriting,
     EditLogs,
+    /// Show the rules of figure 2.
+    Rules,
     BackToTable,
     NewSeed,
     /// Start again with the same seed and without the user's actions.

@@ -1,4 +1,4 @@
-//! Conditions that the user has set in a run (links, disks, clocks, timeouts), copied to a new run. Other
+//! Conditions that the user has set in a run (links, disks, clocks, timeouts, rules), copied to a new run. Other
 //! actions, such as cutting a link or stopping a node, are not copied.
 
 pub mod default_run;
@@ -7,6 +7,7 @@ pub mod rule;
 pub(crate) mod split;
 pub mod texts;
 
+use raft_sim::edits::Expression;
 use raft_sim::given::Table;
 use raft_sim::{
     Action, Cluster, Micros, NodeId, Observed, Run, Settings, SettingsError, Stamped, Timing, traffic,
@@ -18,6 +19,13 @@ pub const START_WRITING: Action = Action::KeepWriting {
 
 pub(crate) const fn starts_writing(action: &Action) -> bool {
     matches!(action, Action::KeepWriting { .. } | Action::StartWriting { .. })
+}
+
+pub(crate) fn edit_action(edit: &Expression) -> Action {
+    Action::EditRule {
+        rule: edit.rule(),
+        text: edit.text().to_owned(),
+    }
 }
 
 pub(crate) const fn is_cut(action: &Action) -> bool {
@@ -100,7 +108,8 @@ pub(crate) fn next_run(
 /// gets the conditions of node 1.
 pub(crate) fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
     let usual = from.settings();
-    let mut actions = Vec::new();
+    let new_edits = from.edits().filter(|edit| to.edits().all(|other| other != *edit));
+    let mut actions: Vec<_> = new_edits.map(edit_action).collect();
     let link = |a: NodeId, b: NodeId| from.links().find(|link| (link.from, link.to) == (a, b));
     let first = from.links().next().map_or(usual.link, |link| link.dials);
     if first != usual.link && from.links().all(|link| link.dials == first) {

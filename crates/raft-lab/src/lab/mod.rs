@@ -60,6 +60,7 @@ impl Lab {
         let is_new_run = parts.history.take_is_new_run();
         if is_new_run {
             parts.playback.zoom_out();
+            self.modes.rewritten.judge(parts.history.run());
         }
         self.modes.follow(parts);
         parts.history.sync_compared_run();

@@ -34,7 +34,7 @@ impl Lab {
         self.begin_with(self.cluster().settings().clone(), self.cluster().seed(), false);
     }
 
-    fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
+    pub(crate) fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
         // The timeouts of a proof are not the user's.
         let is_proof = self.modes.given.shows_proof(self.history());
         let same_seed = seed == self.cluster().seed();

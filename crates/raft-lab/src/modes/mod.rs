@@ -8,6 +8,7 @@ pub mod given;
 pub(crate) mod hand_over;
 pub mod opening;
 pub mod real;
+pub mod rewritten;
 
 use crate::history::History;
 use crate::history::branches::switch::Acted;
@@ -19,6 +20,7 @@ use crate::modes::chapter::focus::Focus;
 use crate::modes::given::Given;
 use crate::modes::opening::Opening;
 use crate::modes::real::Real;
+use crate::modes::rewritten::Rewritten;
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::{NoScript, Script};
@@ -86,6 +88,7 @@ pub struct Modes {
     pub real: Real,
     pub given: Given,
     pub opening: Opening,
+    pub rewritten: Rewritten,
     free_play: FreePlay,
 }
 
@@ -98,6 +101,7 @@ macro_rules! current {
             Some(OpenLesson::Challenge(game)) => game,
             None if $modes.real.directs($history) => &$($mut)? $modes.real,
             None if given::origin($history).is_some() => &$($mut)? $modes.given,
+            None if $modes.rewritten.finding($history).is_some() => &$($mut)? $modes.rewritten,
             None if $modes.opening.directs($history) => &$($mut)? $modes.opening,
             None => &$($mut)? $modes.free_play,
         }

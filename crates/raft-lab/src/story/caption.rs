@@ -28,6 +28,8 @@ pub struct Caption {
     /// True if it only says that all is well and the client keeps writing.
     pub is_routine: bool,
     pub remedy: Option<Remedy>,
+    /// True if the run has paused for this caption, and a button lets it continue.
+    pub waits: bool,
 }
 
 /// A button beside the caption that ends the state that it describes.

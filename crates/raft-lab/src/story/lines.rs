@@ -26,6 +26,7 @@ use command::Command;
 use election::Election;
 use network::Network;
 pub(super) use network::Unrest;
+use raft_sim::story::departure_behind;
 use raft_sim::{Action, Cluster, EventId, EventKind, Index, Instant, LogId, NodeId, Record, Term};
 use retry::Retries;
 use std::rc::Rc;
@@ -439,6 +440,10 @@ impl Story {
                 Some(command) => Topic::Command(command),
                 None => Topic::Action(UserAction::of(record.at, action, is_by_user, &self.network)?),
             });
+        }
+        // The line of the rule's decision tells this, and the usual reason would be false.
+        if departure_behind(cluster.journal(), record).is_some() {
+            return None;
         }
         let is_safe = cluster.violations().all(|(event, _)| event > record.id);
         None.or_else(|| Command::topic_of(record).map(Topic::Command))

@@ -5,6 +5,7 @@ pub mod causes;
 pub mod entry;
 pub mod feed;
 pub mod lines;
+pub mod rules;
 pub mod silence;
 #[cfg(test)]
 mod tests;

@@ -6,6 +6,7 @@ use crate::features::gallery::page::CardsPage;
 use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
+use crate::features::rules::view as rules;
 use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n::{self, Text};
 use crate::ui::dialogs::Dialog;
@@ -76,7 +77,10 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
         <CardsPage name="gallery" title={words::GALLERY_TITLE.now()} says={words::GALLERY_HELP.now()} onopen={Callback::noop()}
-                   onclose={props.onclose.clone()}>{ body }</CardsPage>
+                   onclose={props.onclose.clone()}>
+            { rules::invitation() }
+            { body }
+        </CardsPage>
     }
 }
 

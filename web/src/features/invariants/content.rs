@@ -3,6 +3,7 @@
 
 use raft_lab::narration::violation::BrokenRow;
 use raft_lab::narration::violation::Invariants;
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::mutants::{Mutant, off_in};
 use raft_sim::{Cluster, Invariant, Observed};
 
@@ -12,6 +13,8 @@ pub struct InvariantsView {
     pub rows: Vec<InvariantRow>,
     /// The Raft rules that are disabled.
     pub off: Vec<&'static Mutant>,
+    /// The rules that are rewritten.
+    pub edited: Vec<RuleName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,7 +45,7 @@ impl InvariantsView {
         let holds = |invariant: &Invariant| invariants.broken().iter().all(|(other, _)| other != invariant);
         let held = Invariant::ALL
             .into_iter()
-            .filter(holds)
+            .filter(|invariant| holds(invariant) && cluster.checks(*invariant))
             .map(|invariant| InvariantRow {
                 invariant,
                 broken: None,
@@ -50,7 +53,13 @@ impl InvariantsView {
         Self {
             rows: broken.chain(held).collect(),
             off: off_in(cluster.settings()).collect(),
+            edited: cluster.edits().map(Expression::rule).collect(),
         }
+    }
+
+    /// Returns `true` if a line above the stage says that this is not the paper's Raft.
+    pub const fn has_warning(&self) -> bool {
+        !self.off.is_empty() || !self.edited.is_empty()
     }
 
     /// Returns the number of invariants that were violated at or before the current time.

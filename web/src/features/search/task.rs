@@ -61,7 +61,7 @@ impl SearchTask {
         let (serial, request, link) = (self.serial, self.request.clone(), ctx.link().clone());
         ctx.link().send_future(async move {
             let on_report = move |report| link.send_message(SearchMsg::Progress(serial, report));
-            SearchMsg::Started(serial, Worker::start(request, on_report).await)
+            SearchMsg::Started(serial, Worker::start(request.into_strings(), on_report).await)
         });
     }
 

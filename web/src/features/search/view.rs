@@ -2,12 +2,13 @@
 //!
 //! The dialog has its own state, so that a progress report does not render the whole page again.
 
+use crate::features::invariants::view::rule_off;
 use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n;
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
 use raft_sim::goal::Goal;
-use raft_sim::mutants::{Mutant, RuleOwner};
+use raft_sim::mutants::Mutant;
 use raft_sim::{EventId, Recording};
 use raftarium_finder::SearchRequest;
 use std::cell::RefCell;
@@ -29,6 +30,8 @@ impl PartialEq for Search {
 #[derive(Properties, PartialEq)]
 pub struct FindProps {
     pub search: Search,
+    /// The switches that are off in the lab. They are off in the search, too.
+    pub off: Vec<&'static Mutant>,
     /// Called with the run to open, and with the event at which to open it.
     pub onopen: Callback<(Recording, EventId)>,
     pub onclose: Callback<()>,
@@ -36,7 +39,6 @@ pub struct FindProps {
 
 pub enum Msg {
     Goal(String),
-    Rule(String),
     Begin,
     SearchTask(SearchMsg),
     Cancel,
@@ -59,27 +61,36 @@ impl Component for Find {
     type Properties = FindProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let request = ctx.props().search.0.borrow().clone();
+        let rule = ctx
+            .props()
+            .off
+            .iter()
+            .map(|switch| switch.name)
+            .collect::<Vec<_>>()
+            .join(" ");
+        // Who has turned a switch off wants to see what fails without it.
+        let goal = if rule.is_empty() {
+            Goal::SplitVote
+        } else {
+            Goal::AnyLaw
+        }
+        .to_string();
+        let last = ctx
+            .props()
+            .search
+            .0
+            .borrow()
+            .clone()
+            .filter(|last| last.rule == rule);
+        let first = "0".to_owned();
         Self {
-            task: SearchTask::new(request.unwrap_or_else(|| SearchRequest {
-                goal: Goal::SplitVote.to_string(),
-                rule: String::new(),
-                first: "0".to_owned(),
-            })),
+            task: SearchTask::new(last.unwrap_or(SearchRequest { goal, rule, first })),
         }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Goal(goal) => self.task.choose(|request| request.goal = goal),
-            Msg::Rule(rule) => self.task.choose(|request| {
-                // Users disable a rule to see which invariant is violated without it, so search for any
-                // violation.
-                if !rule.is_empty() {
-                    request.goal = Goal::AnyLaw.to_string();
-                }
-                request.rule = rule;
-            }),
             Msg::Begin => self.task.begin(ctx),
             Msg::SearchTask(msg) => {
                 if !self.task.handle(msg) {
@@ -111,7 +122,7 @@ impl Component for Find {
             <Dialog name="find" title={Command::Find.label().now()} onclose={ctx.props().onclose.clone()}>
                 <p class="quiet">{ i18n::FIND_HELP.now() }</p>
                 { field("goal", i18n::FIND_GOAL.now(), running, &link.callback(Msg::Goal), self.goals()) }
-                { field("rule", i18n::FIND_RULE.now(), running, &link.callback(Msg::Rule), self.rules()) }
+                { for ctx.props().off.iter().map(|switch| html! { <p class="rule-off-row">{ rule_off(switch, None) }</p> }) }
                 { self.task.view() }
                 <div class="actions">
                     if found {
@@ -145,37 +156,6 @@ impl Find {
             <>
                 <optgroup label={i18n::SITUATIONS.now()}>{ for goals(false) }</optgroup>
                 <optgroup label={i18n::BROKEN_INVARIANTS.now()}>{ for goals(true) }</optgroup>
-            </>
-        }
-    }
-
-    fn rules(&self) -> Html {
-        let parts = [
-            (RuleOwner::Core, i18n::RULES_OF_CORE),
-            (RuleOwner::Disk, i18n::RULES_OF_DISK),
-            (RuleOwner::Session, i18n::RULES_OF_SESSION),
-            (RuleOwner::Client, i18n::RULES_OF_CLIENT),
-        ];
-        let rules = |part: RuleOwner| {
-            Mutant::ALL
-                .iter()
-                // Omit the rules that can be disabled without violating any invariant, because the search
-                // would find nothing.
-                .filter(move |mutant| mutant.part == part && mutant.equivalent.is_none())
-                .map(|mutant| {
-                    choice(
-                        mutant.name,
-                        i18n::rule_description(mutant),
-                        mutant.name == self.task.request.rule,
-                    )
-                })
-        };
-        html! {
-            <>
-                { choice("", i18n::ALL_RULES.now(), self.task.request.rule.is_empty()) }
-                { for parts.into_iter().map(|(part, label)| html! {
-                    <optgroup label={label.now()}>{ for rules(part) }</optgroup>
-                }) }
             </>
         }
     }

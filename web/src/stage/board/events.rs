@@ -5,6 +5,7 @@ use crate::i18n;
 use crate::stage::scene::{ReplicaCount, Scene, recent_records, request_text};
 use crate::stage::texts;
 use raft_lab::story::entry;
+use raft_sim::edits::Name;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
@@ -70,10 +71,32 @@ pub(crate) fn comparison(
         node.running == Running::Running && matches!(node.status.role, Role::Candidate | Role::PreCandidate)
     });
     find(&truncation)
+        .or_else(|| find(&edited_vote).filter(|_| is_election))
         .or_else(|| in_flight(cluster, nodes, every_append))
         .or_else(|| find(&|node, event| refusal(cluster, node, event, is_election)))
         .or_else(|| find(&|voter, event| vote(voter, event, true).filter(|_| is_election)))
         .or_else(|| find(&|voter, event| vote(voter, event, false).filter(|_| is_election && every_append)))
+}
+
+/// The logs do not explain a vote that a rewritten rule has decided differently.
+fn edited_vote(voter: NodeId, event: &Event) -> Option<Comparison> {
+    let Event::RuleDecided(decision) = event else {
+        return None;
+    };
+    let last = |name| decision.inputs.get(name).number();
+    Some(Comparison {
+        cells: [
+            (decision.from?, last(Name::LastLogIndex)?),
+            (voter, last(Name::MyLastLogIndex)?),
+        ],
+        result: texts::vote_result(
+            texts::YOUR_RULE.now(),
+            node_name(voter),
+            decision.result.is_true(),
+        ),
+        append: None,
+    })
+    .filter(|comparison| comparison.cells.iter().all(|(_, index)| *index > 0))
 }
 
 fn truncation(node: NodeId, event: &Event) -> Option<Comparison> {

@@ -10,10 +10,13 @@ use crate::format::with_capital;
 use crate::i18n;
 use crate::story::texts::{leads, names, was_leader};
 use raft_sim::raft::{Configuration, HaltReason, Outcome, RoleReason};
-use raft_sim::{Event, EventKind, Index, Invariant, Micros, NodeId, Record, Role, Term, Violation};
+use raft_sim::{Event, EventKind, Index, Instant, Invariant, Micros, NodeId, Record, Role, Term, Violation};
 
 /// The story reports a late answer if a node answers a command at least this long after the commit.
 const LATE_ANSWER_THRESHOLD: Micros = Micros::from_millis(100);
+
+/// Long enough for a decision that is repeated at every heartbeat.
+const REPETITION_WINDOW: Micros = Micros::from_millis(120);
 
 /// An event that is neither a command, an election nor a user's action.
 #[derive(Clone, Debug)]
@@ -69,6 +72,12 @@ pub(super) enum ClusterEvent {
     },
     /// An invariant is violated. Later violations of the same invariant belong to the same line.
     Broken { invariant: Invariant, first: Violation },
+    /// A rewritten rule decides differently from the paper's. Its quick repetitions belong to the same line.
+    Departure {
+        /// The latest repetition, or `None` if the line is finished.
+        at: Option<Instant>,
+        content: Box<LineContent>,
+    },
     /// Another important event, described as in the list of all events.
     Other(Box<LineContent>),
 }
@@ -147,6 +156,10 @@ impl ClusterEvent {
                     write,
                 }
             }
+            Event::RuleDecided(_) => Self::Departure {
+                at: Some(record.at),
+                content: Box::new(Self::describe(record)),
+            },
             Event::SnapshotTaken { last } => Self::Snapshot {
                 nodes: vec![node],
                 upto: last.index,
@@ -195,6 +208,7 @@ impl ClusterEvent {
             Self::Leads { .. } | Self::StepsDown { .. } | Self::Repair { .. } | Self::Other(_) => true,
             Self::SendsSnapshot { arrived, .. } => arrived.is_some(),
             Self::Members { decided, .. } => decided.is_some(),
+            Self::Departure { at, .. } => at.is_none(),
             Self::HandsOver { over, .. } | Self::Snapshot { over, .. } | Self::AnswersLate { over, .. } => {
                 *over
             }
@@ -207,6 +221,16 @@ impl ClusterEvent {
         match (self, &record.what) {
             (Self::Broken { invariant, .. }, EventKind::Broken(again)) if again.invariant() == *invariant => {
                 *taken = true;
+            }
+            (Self::Departure { at, .. }, _)
+                if at.is_none_or(|at| record.at.since(at) > REPETITION_WINDOW) =>
+            {
+                *at = None
+            }
+            (Self::Departure { at, content }, EventKind::Node(Event::RuleDecided(_)))
+                if is_same_sentence(content, &Self::describe(record)) =>
+            {
+                (*taken, *at) = (true, Some(record.at));
             }
             (Self::Snapshot { nodes, upto, over }, EventKind::Node(Event::SnapshotTaken { last })) => {
                 if last.index == *upto {
@@ -363,9 +387,13 @@ impl ClusterEvent {
                 state: State::Bad,
                 ..content
             },
-            Self::Other(content) => (**content).clone(),
+            Self::Departure { content, .. } | Self::Other(content) => (**content).clone(),
         }
     }
+}
+
+fn is_same_sentence(one: &LineContent, other: &LineContent) -> bool {
+    (&one.subject, &one.says) == (&other.subject, &other.says)
 }
 
 #[cfg(test)]

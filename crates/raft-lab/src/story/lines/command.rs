@@ -611,6 +611,12 @@ impl Entry {
                         self.store(node);
                     }
                 }
+                // Only a rewritten rule lets a follower commit more than its leader has reported.
+                Event::Committed {
+                    why: CommitReason::LeaderSaid { commit, .. },
+                    upto,
+                    ..
+                } if upto > commit && *commit < index => {}
                 // A follower's commit. It is reached only if the events of the leader are not known.
                 // Otherwise the leader's own commit has already decided the outcome.
                 Event::Committed {

@@ -143,6 +143,7 @@ fn generic_action(action: &Action, count: usize) -> (String, String) {
                 "hast {node} einen Admin-Befehl gegeben"
             )
         }
+        Action::EditRule { .. } => say!("changed a rule", "hast eine Regel geändert"),
         _ => Text::new("changed the conditions", "hast die Bedingungen geändert").to_owned(),
     };
     (says, why)

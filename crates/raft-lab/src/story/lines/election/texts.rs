@@ -225,6 +225,10 @@ pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusa
             "{who} refused {candidate}, whose log is behind",
             "{who} {refused} {candidate} ab, dessen Log zurückliegt"
         ),
+        VoteRefusal::EditedRule => say!(
+            "{who} refused {candidate}, by your rule",
+            "{who} {refused} {candidate} nach deiner Regel ab"
+        ),
         VoteRefusal::AlreadyVoted { vote } if voters == [vote] => {
             say!("{who} has voted for itself", "{who} hat für sich selbst gestimmt")
         }

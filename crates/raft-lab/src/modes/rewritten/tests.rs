@@ -1,0 +1,106 @@
+//! Tests of the run that shows the harm of a rewritten rule.
+
+use super::*;
+use crate::Lab;
+use crate::actions::rules::rewrite;
+use crate::playback::clock::Speed;
+use crate::story::rules::prepared::PREPARED_EDITS;
+use raft_sim::edits::{EditSearch, Expression, RuleName};
+use raft_sim::{NodeId, Settings};
+
+const FRAME_MICROS: u64 = 50_000;
+
+fn found(edit: &Expression, budget: u64) -> Option<Finding> {
+    let mut search = EditSearch::new(std::slice::from_ref(edit), 0, budget);
+    while search.step() {}
+    search.finding().cloned()
+}
+
+fn longest_log() -> Expression {
+    Expression::parse(RuleName::Vote, &PREPARED_EDITS[2].text()).unwrap()
+}
+
+fn lab_with(finding: &Finding) -> Lab {
+    let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
+    lab.change(|parts, modes| modes.rewritten.open(parts, finding));
+    lab
+}
+
+/// Plays to the harm. Returns the captions at which the run has waited, and the seconds that it has played.
+fn watch(lab: &mut Lab) -> (Vec<Caption>, u64) {
+    let (mut stops, mut frames) = (Vec::<Caption>::new(), 0);
+    while stops.last().is_none_or(|stop| stop.waits) {
+        lab.play(true);
+        while lab.playing() {
+            lab.frame(FRAME_MICROS);
+            frames += 1;
+            assert!(frames < 6_000, "the run does not end");
+        }
+        stops.push(lab.caption());
+    }
+    (stops, frames * FRAME_MICROS / 1_000_000)
+}
+
+#[test]
+fn longest_log_waits_at_the_wrong_vote_and_ends_at_the_lost_write() {
+    let finding = found(&longest_log(), EditSearch::EVENTS).unwrap();
+    let mut lab = lab_with(&finding);
+    let (stops, seconds) = watch(&mut lab);
+    assert!(
+        stops
+            .iter()
+            .any(|stop| stop.says.contains("votes for") && stop.why.contains("ends in an older term")),
+        "{stops:?}"
+    );
+    assert_eq!(stops.last().unwrap().says, "Your Raft loses a confirmed write.");
+    assert!(seconds <= 75, "{seconds}");
+    assert!(lab.focus().notes[0].text.ends_with(" is lost"));
+
+    let mut opened = Lab::new(Settings::plain(), 1, Speed::AUTO).unwrap();
+    opened.open(&lab.recording()).unwrap();
+    assert_eq!(watch(&mut opened).0, stops, "a link tells the same");
+
+    lab.act(Action::Pause {
+        node: lab.cluster().leader().unwrap(),
+    });
+    assert!(lab.modes().rewritten.finding(lab.history()).is_none());
+}
+
+#[test]
+fn edit_in_a_harmed_run_or_beside_a_switch_starts_anew() {
+    let half = Expression::parse(RuleName::Win, "2 * votes >= nodes").unwrap();
+    let mut lab = lab_with(&found(&half, 100_000).unwrap());
+    watch(&mut lab);
+    rewrite(&mut lab, &longest_log());
+    assert_eq!(
+        (lab.cluster().edits().count(), lab.cluster().violations().count()),
+        (2, 0)
+    );
+
+    let mut settings = Settings::plain();
+    settings.rules.one_vote_per_term = false;
+    let mut lab = Lab::new(settings, 7, Speed::AUTO).unwrap();
+    rewrite(&mut lab, &half);
+    assert!(lab.cluster().edits().eq([&half]));
+    lab.act(Action::Stop { node: NodeId(1) });
+    lab.begin(Settings::plain(), 8);
+    assert!(lab.cluster().edits().eq([&half]), "another seed keeps the rule");
+}
+
+#[test]
+#[ignore = "needs a minute"]
+fn run_of_each_prepared_edit_ends_with_its_verdict_within_two_minutes() {
+    for edit in PREPARED_EDITS {
+        let Some(finding) = found(
+            &Expression::parse(edit.rule, &edit.text()).unwrap(),
+            EditSearch::EVENTS,
+        ) else {
+            continue;
+        };
+        let (stops, seconds) = watch(&mut lab_with(&finding));
+        assert!(
+            stops.last().unwrap().says.starts_with("Your Raft") && seconds <= 120,
+            "{seconds} {stops:?}"
+        );
+    }
+}

@@ -1,0 +1,45 @@
+//! The switches that belong to a rule. Each turns off one line of the core, a disk, a state machine or the client.
+
+use crate::features::command_button::CommandButton;
+use crate::features::page::Page;
+use crate::features::request::Request;
+use crate::features::rules::state::Msg;
+use crate::features::rules::texts;
+use crate::i18n;
+use crate::ui::widgets::Switch;
+use raft_lab::actions::rules::can_change_rules;
+use raft_lab::command::Command;
+use raft_lab::format::with_capital;
+use raft_lab::story::rules::switches::rule_of;
+use raft_sim::edits::RuleName;
+use raft_sim::mutants::Mutant;
+use yew::prelude::*;
+
+/// With `None`, lists the switches that belong to none of the seven rules.
+pub(super) fn switches(page: &Page, rule: Option<RuleName>, send: &Callback<Msg>) -> Html {
+    let cluster = page.lab.cluster();
+    // A switch replays the run, which would drop the edits.
+    if !can_change_rules(page.lab) || cluster.is_edited() {
+        return Html::default();
+    }
+    let listed = Mutant::ALL
+        .iter()
+        .filter(|switch| rule_of(switch) == rule && switch.equivalent.is_none());
+    let rows: Vec<_> = listed
+        .map(|switch| (switch, !switch.is_off_in(cluster.settings())))
+        .collect();
+    let off = rows.iter().filter(|(_, on)| !on).count();
+    html! {
+        <details class="rule-switches" data-switches={rule.map_or("other", RuleName::name)}>
+            <summary>{ texts::switches(rule.is_some(), rows.len(), off) }</summary>
+            <p class="quiet">{ texts::SWITCHES_HELP.now() }</p>
+            { for rows.into_iter().map(|(switch, on)| html! {
+                <div data-switch={switch.name}>
+                    <Switch name="rule-switch" label={with_capital(i18n::rule_description(switch))} help={i18n::section(switch.section)} {on}
+                            onchange={send.reform(move |on| Msg::Switch(switch, on))} />
+                    if !on { <CommandButton command={Command::Find} facts={page.facts} onclick={page.on(Request::Command)} /> }
+                </div>
+            }) }
+        </details>
+    }
+}

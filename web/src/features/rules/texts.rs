@@ -1,0 +1,129 @@
+//! Texts of the tab *Rules*.
+
+use crate::i18n::{self, Text, language};
+use raft_lab::say;
+use raft_sim::edits::{Finding, RuleName};
+use raft_sim::story::{and, rule_title};
+
+pub(super) const REWRITE: Text = Text::new("Rewrite a rule", "Eine Regel umschreiben");
+pub(super) const REWRITE_HELP: Text = Text::new(
+    "Why not just elect the longest log? Change any rule of figure 2, bet, and watch the run in which it fails.",
+    "Warum nicht einfach das längste Log wählen? Ändere eine Regel aus Abbildung 2, wette und sieh den Lauf, in dem sie versagt.",
+);
+pub const CONTINUE: Text = Text::new("Continue", "Weiter");
+pub(super) const YOURS: Text = Text::new("yours", "deine");
+pub(super) const IS_TRUE: Text = Text::new("is true", "ist wahr");
+pub(super) const IS_FALSE: Text = Text::new("is false", "ist falsch");
+pub(super) const TYPE: Text = Text::new("Type your own", "Selbst schreiben");
+pub(super) const BACK_TO_PAPER: Text = Text::new("Back to the paper’s", "Zurück zum Paper");
+pub(super) const TRY: Text = Text::new("Try it", "Ausprobieren");
+pub(super) const TEST: Text = Text::new("Search for a failure", "Nach einem Fehler suchen");
+pub(super) const YOUR_BET: Text = Text::new("Your bet: this Raft …", "Deine Wette: Dieses Raft …");
+pub(super) const LOSES_DATA: Text = Text::new("loses data", "verliert Daten");
+pub(super) const GETS_STUCK: Text = Text::new("gets stuck", "bleibt stecken");
+pub(super) const WORKS: Text = Text::new("works", "funktioniert");
+pub(super) const BET_WON: Text = Text::new("You win your bet. ", "Du gewinnst deine Wette. ");
+pub(super) const BET_LOST: Text = Text::new("You lose your bet. ", "Du verlierst deine Wette. ");
+pub(super) const SEARCHING: Text = Text::new("Searching for a failure …", "Ein Fehler wird gesucht …");
+pub(super) const NO_PROOF: Text = Text::new(
+    "None had two leaders in a term, different entries applied, or a majority that stopped committing. That is no proof.",
+    "Keiner hatte zwei Leader in einem Term, verschiedene angewendete Einträge oder eine Mehrheit, die nichts mehr committet. Ein Beweis ist das nicht.",
+);
+pub(super) const WATCH: Text = Text::new("Watch", "Ansehen");
+pub(super) const SWITCHES_HELP: Text = Text::new(
+    "A switch replays this run without one safeguard. The old run is kept as a branch.",
+    "Ein Schalter spielt diesen Lauf ohne eine Sicherung noch einmal ab. Der alte Lauf bleibt als Zweig erhalten.",
+);
+
+/// What the result of a rule means.
+pub(super) const fn decides(rule: RuleName) -> Text {
+    match rule {
+        RuleName::NewTerm => Text::new(
+            "A node takes a message’s term, forgets its vote, and follows, if:",
+            "Ein Knoten übernimmt den Term einer Nachricht, vergisst seine Stimme und folgt, wenn:",
+        ),
+        RuleName::Vote => Text::new(
+            "A node votes for a candidate if:",
+            "Ein Knoten stimmt für einen Kandidaten, wenn:",
+        ),
+        RuleName::Win => Text::new(
+            "A candidate becomes leader if:",
+            "Ein Kandidat wird Leader, wenn:",
+        ),
+        RuleName::Accept => Text::new(
+            "A follower accepts an append if:",
+            "Ein Follower nimmt eine Append-Nachricht an, wenn:",
+        ),
+        RuleName::Delete => Text::new(
+            "For each sent entry whose index it has, a follower deletes its own and all later ones if:",
+            "Hat ein Follower am Index eines gesendeten Eintrags schon einen, löscht er ihn und alle späteren, wenn:",
+        ),
+        RuleName::Commit => Text::new(
+            "A leader commits up to the highest N above commitIndex for which:",
+            "Ein Leader committet bis zum höchsten N über commitIndex, für das gilt:",
+        ),
+        _ => Text::new(
+            "A follower raises its commitIndex to:",
+            "Ein Follower erhöht seinen commitIndex auf:",
+        ),
+    }
+}
+
+pub(super) fn vocabulary(names: &str) -> String {
+    say!(
+        "This rule knows {names}. Use whole numbers, true, false, none, comparisons, and, or, not, + - * /, min and max.",
+        "Diese Regel kennt {names}. Dazu kommen ganze Zahlen, true, false, none, Vergleiche, and, or, not, + - * /, min und max."
+    )
+}
+
+pub(super) fn runs_so_far(runs: u32) -> String {
+    let runs = language().grouped(runs.into());
+    say!("runs: {runs}", "Läufe: {runs}")
+}
+
+pub(super) fn no_failure(runs: u32) -> String {
+    let runs = language().grouped(runs.into());
+    say!("No failure in {runs} runs.", "Kein Fehler in {runs} Läufen.")
+}
+
+pub(super) fn size(finding: &Finding) -> String {
+    let (settings, actions) = (&finding.recording.settings, finding.actions());
+    let nodes = i18n::nodes(settings.nodes);
+    let actions = match actions {
+        0 => say!("no fault", "keine Störung"),
+        1 => say!("1 action", "1 Aktion"),
+        _ => say!("{actions} actions", "{actions} Aktionen"),
+    };
+    match settings.limits.inflight_messages {
+        1 => say!(
+            "{nodes}, {actions}, one entry per append.",
+            "{nodes}, {actions}, ein Eintrag je Append."
+        ),
+        _ => format!("{nodes}, {actions}."),
+    }
+}
+
+pub(super) fn switches(has_rule: bool, count: usize, off: usize) -> String {
+    let all = match has_rule {
+        true => say!("{count} switches", "{count} Schalter"),
+        false => say!("{count} other switches", "{count} weitere Schalter"),
+    };
+    if off == 0 {
+        all
+    } else {
+        say!("{all}, {off} off", "{all}, {off} aus")
+    }
+}
+
+/// The warning above the stage.
+pub fn rewritten(rules: &[RuleName]) -> String {
+    let titles: Vec<_> = rules
+        .iter()
+        .map(|rule| format!("“{}”", rule_title(language(), *rule)))
+        .collect();
+    let titles = and(language(), &titles);
+    say!(
+        "Not the paper’s Raft: {titles} rewritten.",
+        "Nicht das Raft des Papers: {titles} umgeschrieben."
+    )
+}
