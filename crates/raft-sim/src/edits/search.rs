@@ -22,7 +22,7 @@ const FINDS: u32 = 8;
 /// Fewer, because each attempt to shrink such a run has to wait for it.
 const STUCK_FINDS: u32 = 3;
 /// Further finds get a fraction of the budget, because somebody waits for the verdict.
-const BUDGET_SHARE_AFTER_FIND: u64 = 5;
+const BUDGET_SHARE_AFTER_FIND: u64 = 7;
 /// A run with more actions is only shown if the budget yields no other.
 const ACTIONS_MAX: usize = 12;
 
