@@ -37,7 +37,6 @@ const SELECTORS: Record<string, string> = {
   "more-actions": '[data-more=""] > summary',
   "more-dials": '[data-more="dials"] > summary',
   "rule-switches": ".rule-switches > summary",
-  "rewrite-invitation": ".rewrite-invitation",
   side: "button[data-side]",
   "story-line": ".story-go",
   "event-time": ".feed-time",

@@ -42,6 +42,14 @@ pub fn island(voters: usize, of: usize, has_majority: bool) -> String {
     }
 }
 
+/// The label of a minority under rules that may let it commit.
+pub fn minority(voters: usize, of: usize) -> String {
+    say!(
+        "{voters} of {of}: no majority",
+        "{voters} von {of}: keine Mehrheit"
+    )
+}
+
 pub fn follows(leader: Letter) -> String {
     say!("follows {leader}", "folgt {leader}")
 }

@@ -18,7 +18,7 @@ use raft_sim::edits::{Finding, Harm};
 use raft_sim::{Action, Cluster, Event, EventId, EventKind, Instant, Micros, Observed, Run, story};
 
 /// A later decision gets a stop of its own only after this time, so that two voters do not make two stops.
-const STOPS_APART_MIN: Micros = Micros::from_millis(100);
+const STOPS_APART_MIN: Micros = Micros::from_millis(10);
 /// How long before its first fault or stop a run begins to play. Its first election is nothing new.
 const LEAD_IN: Micros = Micros::from_millis(30);
 

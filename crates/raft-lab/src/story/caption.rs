@@ -8,9 +8,11 @@ pub mod texts;
 use crate::conditions::rule::Rule;
 use crate::conditions::texts::switch_rule;
 use crate::i18n;
+use crate::say;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
 use crate::story::texts::still_leads;
+use raft_sim::edits::RuleName;
 use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running, Term, node_name};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -53,7 +55,7 @@ pub(super) const WRITES_UNTIL_CALM: u32 = 3;
 impl Caption {
     pub fn of(cluster: &Cluster, feed: &Feed) -> Self {
         if let Some(caption) = no_majority(cluster).or_else(|| partial::caption(cluster, feed.unrest())) {
-            return caption;
+            return caption.with_caveat(cluster);
         }
         let news: Option<&Line> = feed.latest().map(AsRef::as_ref);
         let is_in_progress = news.is_some_and(|line| line.content.state == State::InProgress);
@@ -69,6 +71,9 @@ impl Caption {
             return Self::without_story(cluster);
         };
         let (mut caption, fact) = (Self::of_line(line), line.content.fact);
+        if line.content.state == State::Stuck {
+            caption = caption.with_caveat(cluster);
+        }
         if let Some(Fact::Removed(node)) = fact {
             caption.remedy = Some(Remedy {
                 label: texts::TAKE_OFF_STAGE.into(),
@@ -89,6 +94,18 @@ impl Caption {
             }
         }
         caption
+    }
+
+    /// A prediction counts majorities, which a rewritten rule may not need.
+    fn with_caveat(mut self, cluster: &Cluster) -> Self {
+        if has_other_quorum(cluster) {
+            let says = &self.says;
+            self.says = say!(
+                "By the paper’s rules: {says}",
+                "Nach den Regeln des Papers: {says}"
+            );
+        }
+        self
     }
 
     pub(crate) fn reads_like(&self, other: &Self) -> bool {
@@ -126,6 +143,13 @@ impl Caption {
             ..Self::default()
         }
     }
+}
+
+/// Returns `true` if the rule that counts votes or copies is rewritten.
+pub fn has_other_quorum(cluster: &Cluster) -> bool {
+    cluster
+        .edits()
+        .any(|edit| matches!(edit.rule(), RuleName::Win | RuleName::Commit))
 }
 
 /// Returns the leader of the older term, if two leaders are running.

@@ -9,6 +9,7 @@ mod texts;
 use crate::format::with_capital;
 use crate::i18n::{self, language};
 use raft_sim::edits::{Decision, Name, RuleName, Value, decision_behind, rule_behind};
+use raft_sim::raft::RoleReason;
 use raft_sim::raft::{AppendSource, VoteRefusal};
 use raft_sim::{
     Event, EventId, EventKind, Instant, Journal, MessageKind, PacketKind, Record, Role, Run, story,
@@ -122,7 +123,14 @@ pub fn latest(journal: &Journal, rule: RuleName) -> Option<EventId> {
         is_pre_vote(record)
             || matches!(
                 record.what,
-                EventKind::Node(Event::Matched { .. } | Event::VoteCounted { granted: false, .. })
+                EventKind::Node(
+                    Event::Matched { .. }
+                        | Event::VoteCounted { granted: false, .. }
+                        | Event::RoleChanged {
+                            why: RoleReason::HigherTerm { .. },
+                            ..
+                        }
+                )
             )
     };
     let mut records = journal.iter().rev().take(RECORDS_SEARCHED_MAX);

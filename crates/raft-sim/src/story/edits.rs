@@ -110,7 +110,7 @@ pub fn decision_says(language: Language, decision: &Decision) -> String {
     }
 }
 
-/// What the paper's rule decides instead, and why: "the paper's rule refuses: the request is from an old term".
+/// What the paper's rule decides instead, and why: "the paper's rule would refuse: A's log is shorter".
 #[must_use]
 pub fn paper_says(language: Language, decision: &Decision) -> String {
     let number = |name| decision.inputs.get(name).number().unwrap_or_default();
@@ -207,20 +207,21 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
         ),
     };
     let does = match (decision.rule, decision.by_paper.is_true()) {
-        (RuleName::NewTerm, true) => language.choose("takes the term", "übernimmt den Term"),
-        (RuleName::NewTerm, false) => language.choose("changes nothing", "ändert nichts"),
-        (RuleName::Vote | RuleName::Accept, true) => language.choose("agrees", "stimmt zu"),
-        (RuleName::Vote | RuleName::Accept, false) => language.choose("refuses", "lehnt ab"),
-        (RuleName::Win, true) => language.choose("makes it leader", "macht ihn zum Leader"),
-        (RuleName::Delete, true) => language.choose("deletes the entry", "löscht den Eintrag"),
-        (RuleName::Delete, false) => language.choose("keeps the entry", "behält den Eintrag"),
-        (_, true) => language.choose("commits it", "committet ihn"),
-        (_, false) => language.choose("waits", "wartet"),
+        (RuleName::NewTerm, true) => language.choose("take the term", "den Term übernehmen"),
+        (RuleName::NewTerm, false) => language.choose("change nothing", "nichts ändern"),
+        (RuleName::Vote, true) => language.choose("grant the vote", "die Stimme geben"),
+        (RuleName::Accept, true) => language.choose("accept it", "sie annehmen"),
+        (RuleName::Vote | RuleName::Accept, false) => language.choose("refuse", "ablehnen"),
+        (RuleName::Win, true) => language.choose("make it leader", "ihn zum Leader machen"),
+        (RuleName::Delete, true) => language.choose("delete the entry", "den Eintrag löschen"),
+        (RuleName::Delete, false) => language.choose("keep the entry", "den Eintrag behalten"),
+        (_, true) => language.choose("commit it", "ihn committen"),
+        (_, false) => language.choose("wait", "warten"),
     };
     tr!(
         language,
-        "the paper’s rule {does}: {why}",
-        "die Regel des Papers {does}: {why}"
+        "the paper’s rule would {does}: {why}",
+        "die Regel des Papers würde {does}: {why}"
     )
 }
 
@@ -333,8 +334,8 @@ pub fn harm_says(language: Language, harm: &Harm) -> String {
             tr!(language, "As entry {index}, {a} has applied {first}, and {b} has applied {second}", "Als Eintrag {index} hat {a} {first} angewendet, {b} aber {second}")
         }
         Harm::Stuck { .. } => language.choose(
-            "A majority is connected, but commits nothing for 200 election timeouts. With the paper’s rules, it does",
-            "Eine Mehrheit ist verbunden, committet aber 200 Wahl-Timeouts lang nichts. Mit den Regeln des Papers tut sie es",
+            "A majority is connected, but commits nothing, even if you wait for 200 election timeouts. The paper’s rules would commit",
+            "Eine Mehrheit ist verbunden, committet aber nichts, auch wenn du 200 Wahl-Timeouts wartest. Die Regeln des Papers würden committen",
         ).to_owned(),
     }
 }

@@ -99,7 +99,7 @@ impl RulesPanel {
                 <p><b>{ texts::YOUR_BET.now() }</b></p>
                 { for BETS.map(|(bet, name, label)| self.button(name, "", label, Box::new(move || Msg::Bet(bet)))) }
             </> },
-            (_, Some(finding)) => self.finding_view(finding, bet),
+            (_, Some(finding)) => self.finding_view(finding, bet, page.lab.cluster().edits().count()),
             (Some((_, Outcome::Searching { runs, percent, .. })), _) => html! { <>
                 <p data-verdict="searching">{ texts::SEARCHING.now() }{ " " }<span class="quiet" aria-hidden="true">{ texts::runs_so_far(*runs) }</span></p>
                 <progress max="100" value={percent.to_string()} aria-hidden="true" />
@@ -115,7 +115,7 @@ impl RulesPanel {
         }
     }
 
-    fn finding_view(&self, finding: &Finding, bet: Option<&'static str>) -> Html {
+    fn finding_view(&self, finding: &Finding, bet: Option<&'static str>, edits: usize) -> Html {
         let kind = if finding.harm.is_unsafe() {
             "unsafe"
         } else {
@@ -124,7 +124,7 @@ impl RulesPanel {
         html! { <>
             <p data-verdict={kind} data-actions={finding.actions().to_string()}>
                 <b class="fault"><span class="sign">{ Icon::Cross.html() }</span>{ verdict(language(), &finding.harm) }{ "." }</b>{ " " }
-                <span class="quiet">{ bet }{ texts::size(finding) }</span>
+                <span class="quiet">{ bet }{ texts::size(finding) }{ for (edits > 1).then(|| texts::ALL_EDITS.now()) }</span>
             </p>
             { self.button("rule-watch", "strong", texts::WATCH, Box::new(|| Msg::Watch)) }
             { self.button("rule-share", "", Command::Share.label(), Box::new(|| Msg::Share)) }

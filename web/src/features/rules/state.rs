@@ -3,6 +3,7 @@
 use crate::browser;
 use crate::features::layout::{Layout, Panel};
 use crate::features::request::{Reply, Request};
+use crate::features::rules::texts;
 use crate::features::rules::trial::{Bet, Outcome, Trial, WorkerNews};
 use crate::features::runs::Runs;
 use crate::ui::widgets::{focus, show_nearest};
@@ -13,6 +14,7 @@ use raft_lab::history::branches::BranchId;
 use raft_lab::story::rules::{self, Reading};
 use raft_sim::edits::{Expression, Finding, ParseError, RuleName};
 use raft_sim::mutants::Mutant;
+use raft_sim::{Event, EventKind};
 use raft_sim::{EventId, Instant, Record};
 use yew::Callback;
 
@@ -57,6 +59,8 @@ pub(super) struct Draft {
 pub struct RulesPanel {
     pub(super) open: Option<RuleName>,
     choice: Choice,
+    /// The event at which the run of a verdict has paused.
+    stop: Option<EventId>,
     /// A rule that opens by itself would move the buttons under the mouse.
     is_hovered: bool,
     pub(super) reading: Option<Reading>,
@@ -77,6 +81,7 @@ impl RulesPanel {
         Self {
             open: None,
             choice: Choice::Caption,
+            stop: None,
             is_hovered: false,
             reading: None,
             read_in: None,
@@ -128,6 +133,8 @@ impl RulesPanel {
                     trial.take(news);
                 }
             }
+            // The button keeps the focus while the run waits.
+            Msg::Watch if lab.caption().waits => return Request::Play(true).into(),
             Msg::Watch => {
                 return self
                     .show_finding(lab, runs)
@@ -179,7 +186,11 @@ impl RulesPanel {
     fn try_text(&mut self, rule: RuleName, text: String, lab: &mut Lab) -> Reply {
         match Expression::parse(rule, text.trim_end()) {
             Ok(edit) => {
+                let is_unchanged = self.draft.is_some() && edit.is_same_as(&Expression::of_paper(rule));
                 rewrite(lab, &edit);
+                if is_unchanged {
+                    lab.notify(texts::SAME_AS_PAPER);
+                }
                 self.draft = None;
                 self.keep_open(rule, "[data-command=rule-edit]");
                 self.start_trial(lab);
@@ -243,6 +254,16 @@ impl RulesPanel {
             self.choice = Choice::Caption;
         }
         let journal = lab.cluster().journal();
+        // Of several edits, the one that has just decided opens.
+        let stop =
+            caption.filter(|_| !lab.playing() && lab.modes().rewritten.finding(lab.history()).is_some());
+        if std::mem::replace(&mut self.stop, stop) != stop
+            && let Some(EventKind::Node(Event::RuleDecided(decision))) = stop
+                .and_then(|event| journal.get(event))
+                .map(|record| &record.what)
+        {
+            self.choose(Some(decision.rule));
+        }
         let event = match self.choice {
             Choice::Sentence(event, _) => Some(event),
             Choice::Caption | Choice::User => caption,

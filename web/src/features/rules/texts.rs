@@ -16,6 +16,12 @@ pub(super) const IS_TRUE: Text = Text::new("is true", "ist wahr");
 pub(super) const IS_FALSE: Text = Text::new("is false", "ist falsch");
 pub(super) const TYPE: Text = Text::new("Type your own", "Selbst schreiben");
 pub(super) const BACK_TO_PAPER: Text = Text::new("Back to the paper’s", "Zurück zum Paper");
+pub(super) const SAME_AS_PAPER: Text =
+    Text::new("That is the paper’s rule.", "Das ist die Regel des Papers.");
+pub(super) const ALL_EDITS: Text = Text::new(
+    " All your rules count together.",
+    " Alle deine Regeln zählen zusammen.",
+);
 pub(super) const TRY: Text = Text::new("Try it", "Ausprobieren");
 pub(super) const TEST: Text = Text::new("Search for a failure", "Nach einem Fehler suchen");
 pub(super) const YOUR_BET: Text = Text::new("Your bet: this Raft …", "Deine Wette: Dieses Raft …");
@@ -71,8 +77,15 @@ pub(super) const fn decides(rule: RuleName) -> Text {
 
 pub(super) fn vocabulary(names: &str) -> String {
     say!(
-        "This rule knows {names}. Use whole numbers, true, false, none, comparisons, and, or, not, + - * /, min and max.",
-        "Diese Regel kennt {names}. Dazu kommen ganze Zahlen, true, false, none, Vergleiche, and, or, not, + - * /, min und max."
+        "This rule knows {names}. Use whole numbers, true, false, none, comparisons, and, or, not, + - * /, min and max. Division rounds down.",
+        "Diese Regel kennt {names}. Dazu kommen ganze Zahlen, true, false, none, Vergleiche, and, or, not, + - * /, min und max. Division rundet ab."
+    )
+}
+
+pub(super) fn begins_later(at: &str) -> String {
+    say!(
+        "Your rule begins at {at}. If you act before that, it stays behind in a branch.",
+        "Deine Regel beginnt bei {at}. Wenn du vorher eingreifst, bleibt sie in einem Zweig zurück."
     )
 }
 
@@ -119,7 +132,8 @@ pub(super) fn switches(has_rule: bool, count: usize, off: usize) -> String {
 pub fn rewritten(rules: &[RuleName]) -> String {
     let titles: Vec<_> = rules
         .iter()
-        .map(|rule| format!("“{}”", rule_title(language(), *rule)))
+        .map(|rule| rule_title(language(), *rule))
+        .map(|title| say!("“{title}”", "„{title}“"))
         .collect();
     let titles = and(language(), &titles);
     say!(

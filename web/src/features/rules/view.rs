@@ -9,6 +9,7 @@ use crate::ui::icons::Icon;
 use raft_lab::actions::rules::{can_change_rules, current};
 use raft_lab::format::seconds;
 use raft_lab::story::rules::{ClauseRow, clause_rows};
+use raft_sim::Action;
 use raft_sim::edits::{Expression, RuleName, Value};
 use raft_sim::story::{rule_title, rule_value};
 use yew::prelude::*;
@@ -16,8 +17,12 @@ use yew::prelude::*;
 impl RulesPanel {
     pub fn view(&self, page: &Page) -> Html {
         let hover = |is_over| self.send.reform(move |_: PointerEvent| Msg::Hover(is_over));
+        let run = page.lab.run();
+        let mut later = run.actions().iter().skip(run.place().actions);
+        let edit = later.find(|stamped| matches!(stamped.action, Action::EditRule { .. }));
         html! {
             <div class="rules" onpointerenter={hover(true)} onpointerleave={hover(false)}>
+                if let Some(edit) = edit { <p class="quiet" data-later-edit="">{ texts::begins_later(&seconds(edit.stamp.at)) }</p> }
                 <ol>{ for RuleName::ALL.map(|rule| self.rule_view(page, rule)) }</ol>
                 { switches(page, None, &self.send) }
             </div>
@@ -76,7 +81,8 @@ fn clause_view(row: &ClauseRow) -> Html {
         let mark = match result {
             Value::Bool(true) => html! { <span class="sign sign-holds">{ Icon::Tick.html() }<span class="unseen">{ texts::IS_TRUE.now() }</span></span> },
             Value::Bool(false) => html! { <span class="sign sign-broken">{ Icon::Cross.html() }<span class="unseen">{ texts::IS_FALSE.now() }</span></span> },
-            number => format!("= {}", rule_value(*number)).into(),
+            number if *values == rule_value(*number) => Html::default(),
+            number => format!("\u{a0}= {}", rule_value(*number)).into(),
         };
         html! { <span class="clause-values" data-value={rule_value(*result)}>{ values }{ mark }</span> }
     });
@@ -87,6 +93,6 @@ fn clause_view(row: &ClauseRow) -> Html {
 /// The link that leads here from Break Raft and from the end of the tour.
 pub fn invitation() -> Html {
     html! {
-        <a class="rewrite-invitation" href="#rules/vote"><b>{ texts::REWRITE.now() }</b><span class="quiet">{ texts::REWRITE_HELP.now() }</span></a>
+        <a class="invitation-card" data-command="rewrite-invitation" href="#rules/vote"><b>{ texts::REWRITE.now() }</b><span class="quiet">{ texts::REWRITE_HELP.now() }</span></a>
     }
 }

@@ -14,6 +14,8 @@ pub struct IslandMark {
     pub of: usize,
     /// The colour of the latest term on the island.
     pub hue: u64,
+    /// True if a rewritten rule may let a minority commit.
+    pub has_other_quorum: bool,
 }
 
 impl IslandMark {
@@ -27,6 +29,7 @@ impl IslandMark {
             of: nodes.iter().filter(votes).count(),
             hue: hue(here().map(|node| node.status.term.0).max().unwrap_or(0)),
             nodes: group.to_vec(),
+            has_other_quorum: false,
         }
     }
 
