@@ -6,7 +6,7 @@
 //! test -p raftarium-tests --test compatibility links -- --ignored`.
 
 use raft_sim::faults::FaultRun;
-use raft_sim::given::{Table, play_loss};
+use raft_sim::given::{Table, prove_loss};
 use raft_sim::link::Link;
 use raft_sim::raft::{Change, Step, Transition};
 use raft_sim::{
@@ -556,7 +556,7 @@ fn new_links() -> Vec<NewLink> {
 
 fn given_logs() -> Recording {
     let table = Table::parse("S1: 3 stopped term 3\n(b) 1 4\n1 2 5").unwrap();
-    play_loss(&table, B, Index(1)).unwrap().recording()
+    prove_loss(&table, B, Index(1)).unwrap().recording()
 }
 
 /// Stores a link of this version, unless the file exists.

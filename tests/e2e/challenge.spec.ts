@@ -1,5 +1,6 @@
 // The list of challenges, their controls and panel, and why a move is unavailable.
 // Solving and judging are tested in tour.spec.ts and challenge-hints.spec.ts.
+import { deflateRawSync } from "node:zlib";
 import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
 import { settle } from "./waits.ts";
 
@@ -95,3 +96,20 @@ for (const [width, height] of [[390, 844], [1366, 650]] as const)
     }
     expect(await findings(lab)).toEqual([]);
   });
+
+test("an own challenge needs no solution, and the link to a solution carries it", async ({ lab, page }) => {
+  const text = "challenge: mine\ntitle: Mine\ntask: Elect C.\nnodes: 3\nseed: 99\nafter: one leader and all agree\nallowed: time-out\ngoal: C leads\npar: 1\n";
+  await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
+  await page.goto(`./#lesson=${deflateRawSync(text).toString("base64url")}`);
+  await expect(page.locator('[data-challenge="mine"]')).toBeVisible();
+  await expect(lab.command("course-show")).toHaveCount(0);
+  await lab.nodeCommand("C", "time-out");
+  await lab.command("course-run").click();
+  await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
+  await lab.command("course-proof").click();
+  await expect(page).toHaveURL(/#run=.*&lesson=/);
+  const link = page.url();
+  await page.goto("about:blank");
+  await page.goto(link);
+  await expect(page.locator("[data-notice]")).toContainText("Mine");
+});

@@ -980,6 +980,25 @@ const AREAS: Record<string, Checks> = {
     },
   },
 
+  practice: {
+    "practice practice-answer practice-next practice-watch practice-more practice-new": async ({ user, page }) => {
+      await visit(page, "challenges");
+      await user.press("practice");
+      await shows(page, '[data-practice="vote"]');
+      for (const end of ["practice-more", "practice-new"]) {
+        // In this round, "yes" is not always right.
+        await visit(page, "practice/2a/vote");
+        for (let number = 0; number < 10; number++) {
+          await user.press("practice-answer");
+          if (number === 0) await user.press("practice-watch");
+          await user.press("practice-next");
+        }
+        await user.press(end);
+        await says(page, ".practice", "1 of 10");
+      }
+    },
+  },
+
   gallery: {
     "gallery gallery-again card card-kept card-all card-compare": async ({ user, page }) => {
       // The page loads the cards at its start.
@@ -1004,7 +1023,7 @@ const AREAS: Record<string, Checks> = {
     },
   },
 
-  rules: {
+  rewriting: {
     "rewrite-invitation rule-prepared bet-loses-data rule-watch continue rule-share rule-restore": async ({ user, page }) => {
       await visit(page, "gallery");
       await user.press("rewrite-invitation");

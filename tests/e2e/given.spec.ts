@@ -2,13 +2,13 @@
 import { expect, findings, type Lab, test, travel } from "./lab.ts";
 import { settle } from "./waits.ts";
 
-const FIGURE_7 = `A: 1 1 1 4 4 5 5 6 6 6 stopped
-B: 1 1 1 4 4 5 5 6 6
-C: 1 1 1 4
-D: 1 1 1 4 4 5 5 6 6 6 6
-E: 1 1 1 4 4 5 5 6 6 6 7 7
-F: 1 1 1 4 4 4 4
-G: 1 1 1 2 2 2 3 3 3 3 3`;
+const FIGURE_7 = `L: 1 1 1 4 4 5 5 6 6 6 stopped
+(a): 1 1 1 4 4 5 5 6 6
+(b): 1 1 1 4
+(c): 1 1 1 4 4 5 5 6 6 6 6
+(d): 1 1 1 4 4 5 5 6 6 6 7 7
+(e): 1 1 1 4 4 4 4
+(f): 1 1 1 2 2 2 3 3 3 3 3`;
 
 const field = (lab: Lab) => lab.page.locator("[data-logs]");
 const status = (lab: Lab) => lab.page.locator("#logs-status");
@@ -21,23 +21,23 @@ test("figure 7 is typed in on a first visit, answered and proved", async ({ lab,
   await field(lab).click();
   const entries = await page.evaluate(() => history.length);
   await page.keyboard.press("ControlOrMeta+a");
-  await page.keyboard.type(FIGURE_7.slice(0, 35));
+  await page.keyboard.type(FIGURE_7.slice(0, 37));
   await expect(lab.nodes()).toHaveCount(2);
-  await page.keyboard.type(FIGURE_7.slice(35));
+  await page.keyboard.type(FIGURE_7.slice(37));
   await expect(field(lab)).toHaveValue(FIGURE_7);
-  await expect(status(lab)).toHaveText("No rule of logs is broken. Whether elections could have led here is not checked.");
+  await expect(status(lab)).toHaveText("7 nodes. No rule of logs is broken. Whether elections could have led here is not checked.");
   await lab.expectPaused();
   expect(await page.evaluate(() => history.length)).toBe(entries);
   await expect(page.locator("[data-can-win], [data-safe]")).toHaveCount(0);
 
   await lab.command("who-can-win").click();
-  await expect(caption(lab)).toHaveText("B, D or E can win.");
+  await expect(caption(lab)).toHaveText("(a), (c) or (d) can win.");
   await expect(page.locator(".logs-votes button").first()).toHaveText(
-    "B can win the next election. Votes: B, C, F and G. Refused by E: later last term. Refused by D: same last term, longer log.",
+    "(a) can win the next election. Votes: (a), (b), (e) and (f). Refused by (d): later last term. Refused by (c): same last term, longer log.",
   );
   await lab.command("which-are-safe").click();
   await lab.faster(4);
-  for (const [answer, result] of [[page.locator('[data-election="B"]'), "B has won"], [lab.entry("E", 11), "Entry 11 of term 7 is lost"]] as const) {
+  for (const [answer, result] of [[page.locator('[data-election="B"]'), "(a) has won"], [lab.entry("E", 11), "Entry 11 of term 7 is lost"]] as const) {
     await answer.click();
     await expect(caption(lab)).toContainText(result);
     await lab.expectPaused();
@@ -50,7 +50,7 @@ test("figure 7 is typed in on a first visit, answered and proved", async ({ lab,
 
 test("a bad table keeps its text, and leaves the cluster alone", async ({ lab, page }) => {
   await page.goto("./#logs/1,1/1,x");
-  await expect(status(lab)).toContainText("Line 2: in place of “x”");
+  await expect(status(lab)).toContainText("Line 2: “x” is no term");
   await expect(field(lab)).toHaveValue("1,1\n1,x");
   await field(lab).fill("A: 1 3\nB: 2 3");
   await expect(status(lab)).toContainText(/cannot occur.*Log Matching/);
@@ -130,4 +130,22 @@ test("Why? pauses a proof, and leaves the logs in sight in a low window", async 
   await lab.entry("G", 1).click({ trial: true });
   await page.keyboard.press("Escape");
   await expect(field(lab)).toHaveValue(FIGURE_7);
+});
+
+test("a pasted row of indexes is no node, and the answers use the labels", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto("./#logs");
+  await field(lab).fill("10 11 12 13\nS1: 3\nS2: 3 3 4\nS3 (failed): 3 3 5");
+  await expect(status(lab)).toContainText("3 nodes; line 1 is the row of indexes");
+  await lab.node("C").click();
+  await expect(field(lab)).toHaveValue("S1: 3\nS2: 3 3 4\nS3: 3 3 5");
+  await expect(lab.node("C").locator(".name")).toHaveText("S3");
+  await lab.command("who-can-win").click();
+  await expect(caption(lab)).toHaveText("S2 or S3 can win.");
+  await expect(page.locator(".logs-votes button").last()).toBeInViewport({ ratio: 0.95 });
+  await lab.command("which-are-safe").click();
+  await page.screenshot({ path: "results/screens/given-labels.png" });
+  await lab.entry("B", 2).click();
+  await expect(page.locator(".aside")).toContainText("S1, without it, cannot win");
+  await expect(page.locator(".aside")).not.toContainText(/not committed/i);
 });

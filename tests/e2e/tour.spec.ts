@@ -401,7 +401,7 @@ test("the chapter on repair leads to figure 7, which returns to its logs and end
   await expect(lab.node("B")).toHaveAttribute("data-role", "leader");
   await loadAfresh(page, "./#tour/figure-7/safe");
   await lab.command("course-continue").click();
-  await expect(page.locator("textarea[data-logs]")).toHaveValue(/^A: 1 1 1 4 4 5 5 6 6 6 stopped\n/);
+  await expect(page.locator("textarea[data-logs]")).toHaveValue(/^L: 1 1 1 4 4 5 5 6 6 6 stopped\n/);
   await expect(course(lab)).toHaveCount(0);
   await page.goBack();
   await expect(course(lab)).toHaveAttribute("data-stop", "safe");

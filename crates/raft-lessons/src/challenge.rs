@@ -41,7 +41,7 @@ pub struct Challenge {
     pub par: u32,
     /// Hints, shown one by one.
     pub hints: Vec<Caption>,
-    /// The actions of a known solution, in order. An action with a condition is taken once the condition is
+    /// The actions of a known solution, if the author gives one, in order. An action with a condition is taken once the condition is
     /// true.
     pub solution: Vec<(Option<Condition>, LessonAction)>,
 }

@@ -36,9 +36,14 @@ impl Lesson {
             return autoplay::check(text).map(|chapter| Self::Chapter(Box::new(chapter)));
         }
         let challenge = Challenge::parse(text)?;
-        let solved =
-            Referee::open(challenge.clone()).and_then(|(mut referee, mut run)| referee.solve(&mut run));
+        let has_solution = !challenge.solution.is_empty();
+        let solved = Referee::open(challenge.clone()).and_then(|(mut referee, mut run)| match has_solution {
+            true => referee.solve(&mut run),
+            false => Ok(referee.look(&run)),
+        });
         let what = match solved {
+            Ok(Verdict::Open) if !has_solution => return Ok(Self::Challenge(Box::new(challenge))),
+            Ok(_) if !has_solution => "the challenge is won or lost before the first move".to_owned(),
             Ok(Verdict::Solved { .. }) => return Ok(Self::Challenge(Box::new(challenge))),
             Ok(Verdict::Open) => "the solution does not reach the goal within a minute".to_owned(),
             Ok(Verdict::Foul(_)) => {

@@ -1,8 +1,9 @@
 //! Identifiers of messages, their endpoints, events and client submissions.
 
+use crate::given::Table;
 use raft::{Instant, NodeId};
 use serde::{Deserialize, Serialize};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::fmt;
 
 /// Sender or receiver of a message.
@@ -86,21 +87,53 @@ impl MessageId {
 pub fn letter(node: NodeId) -> Letter {
     Letter {
         node,
-        as_number: false,
+        naming: Naming::Letters,
     }
 }
 
 thread_local! {
     static SHOWS_NUMBERS: Cell<bool> = const { Cell::new(false) };
+    /// The name of each node from 1, or none, and how often they have changed.
+    static LABELS: RefCell<(Vec<String>, u32)> = const { RefCell::new((Vec::new(), 0)) };
 }
 
-/// Returns the name of a node in texts for people: its [`letter`], or `#2` after [`show_node_numbers`].
+/// Returns the name of a node in texts for people: its [`letter`], `#2` after [`show_node_numbers`], or its label
+/// after [`show_node_labels`].
 #[must_use]
 pub fn node_name(node: NodeId) -> Letter {
-    Letter {
-        node,
-        as_number: SHOWS_NUMBERS.get(),
+    let naming = LABELS.with_borrow(|(labels, changes)| match labels[..] {
+        _ if SHOWS_NUMBERS.get() => Naming::Numbers,
+        [] => Naming::Letters,
+        _ => Naming::Labels(*changes),
+    });
+    Letter { node, naming }
+}
+
+/// Makes descriptions on this thread call nodes by their labels in a table of logs. Returns `true` if a name has
+/// changed. Runs, recordings and fingerprints do not depend on it.
+#[expect(clippy::must_use_candidate, reason = "it is called for its effect")]
+pub fn show_node_labels(table: Option<&Table>) -> bool {
+    let mut names = Vec::new();
+    if let Some(table) = table.filter(|table| table.rows().iter().any(|row| row.label.is_some())) {
+        for (node, row) in table.nodes() {
+            let is_shared = table
+                .rows()
+                .iter()
+                .filter(|other| other.label == row.label)
+                .count()
+                > 1;
+            names.push(match &row.label {
+                Some(label) if is_shared => format!("{label} {}", letter(node)),
+                Some(label) => label.clone(),
+                None => letter(node).to_string(),
+            });
+        }
     }
+    LABELS.with_borrow_mut(|(labels, changes)| {
+        let has_changed = *labels != names;
+        (*labels, *changes) = (names, changes.wrapping_add(has_changed.into()));
+        has_changed
+    })
 }
 
 /// Chooses whether descriptions on this thread name nodes by number, as the operators of a real cluster do.
@@ -113,13 +146,25 @@ pub fn show_node_numbers(numbers: bool) {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Letter {
     node: NodeId,
-    as_number: bool,
+    naming: Naming,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Naming {
+    Letters,
+    Numbers,
+    /// With the number of changes, so that a name differs from what was drawn before them.
+    Labels(u32),
 }
 
 impl fmt::Display for Letter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.as_number {
+        let label =
+            || LABELS.with_borrow(|(labels, _)| labels.get((self.node.0 as usize).checked_sub(1)?).cloned());
+        if self.naming == Naming::Numbers {
             return write!(f, "#{}", self.node);
+        } else if let Some(label) = (self.naming != Naming::Letters).then(label).flatten() {
+            return f.write_str(&label);
         }
         match self
             .node

@@ -69,7 +69,10 @@ pub use explore::{exhaustive, faults, generate, goal, mutants, search, shrink};
 pub use fingerprint::Fingerprint;
 #[doc(hidden)]
 pub use former_names::*;
-pub use id::{Endpoint, EventId, Letter, MessageId, SubmissionId, letter, node_name, show_node_numbers};
+pub use id::{
+    Endpoint, EventId, Letter, MessageId, SubmissionId, letter, node_name, show_node_labels,
+    show_node_numbers,
+};
 pub use invariants::{
     Invariant, LogPosition, MissingProgress, MonotonicValue, UnansweredReason, Violation, WrongAnswer,
     linearizability,

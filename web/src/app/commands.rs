@@ -96,10 +96,11 @@ impl App {
             | Command::SaveTest
             | Command::SaveSvg
             | Command::SavePng
-            | Command::SaveClip => self
-                .sharing
-                .export
-                .command(command, lab, stage, self.preferences.motion),
+            | Command::SaveClip => {
+                self.sharing
+                    .export
+                    .command(command, lab, &self.runs, stage, self.preferences.motion)
+            }
             Command::KeepMoment => return moments::update(Annotation::KeepMoment, lab),
             Command::SaveMetrics => return metrics::download(lab).into(),
             Command::Open => self.sharing.import.choose_file(),

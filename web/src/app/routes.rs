@@ -32,6 +32,7 @@ impl App {
             self.open_address(&fragment);
             if self.runs.starting && !self.runs.is_loading() {
                 self.runs.restore_last(&mut self.lab);
+                self.panels.rules.note_opened_run(&self.lab, &mut self.layout);
             }
             if self.runs.starting && !self.runs.is_loading() {
                 self.runs.keep_current(&mut self.lab);
@@ -108,7 +109,10 @@ impl App {
         } else if let Some(press) = tour::route(fragment) {
             let reply = self.press(press);
             // A dialog does not replace the run in the lab, so the page still has to start that run.
-            self.runs.starting &= !matches!(press, Press::Chapter(..) | Press::Challenge(_));
+            self.runs.starting &= !matches!(
+                press,
+                Press::Chapter(..) | Press::Challenge(_) | Press::Practice(_) | Press::Round(_)
+            );
             reply
         } else {
             address::set_fragment(None);

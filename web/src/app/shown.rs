@@ -17,6 +17,7 @@ use crate::features::tour::announcement::announcement;
 use raft_lab::LessonPosition;
 use raft_lab::command::Facts;
 use raft_lab::modes::opening::invitations::Invitations;
+use raft_lab::modes::practice::{Round, RoundView};
 use raft_lab::narration::notices::Notice;
 use raft_lab::playback::clock::Speed;
 use raft_lab::story::caption::Caption;
@@ -44,6 +45,7 @@ pub(crate) struct ViewState {
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
     pub(crate) lesson: Option<LessonPosition>,
+    pub(crate) round: Option<RoundView>,
     task: Option<TaskState>,
     actions: usize,
     pub(crate) live: Option<LiveView>,
@@ -167,6 +169,7 @@ impl App {
                 .map(crate::features::share::clip::Clip::seconds),
             last: last_typed(self.lab.cluster()),
             lesson: self.lab.lesson_position(),
+            round: self.lab.modes().practice().map(Round::view),
             task,
             actions,
             live: self.live.view_data(&self.lab),
@@ -196,6 +199,8 @@ impl App {
         let lesson = self.lab.modes().chapter().zip(shown.lesson.as_ref());
         if let Some((chapter, at)) = lesson {
             shown.narration = announcement(chapter, at);
+        } else if shown.round.as_ref().is_some_and(|round| !round.is_watching) {
+            shown.narration.clear();
         } else if let Some(answer) = self.lab.modes().given.result(self.lab.history()) {
             shown.narration = answer.says;
         }

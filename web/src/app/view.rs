@@ -18,6 +18,7 @@ use crate::features::menu::texts as menu_texts;
 use crate::features::opening::view as opening;
 use crate::features::page::Page;
 use crate::features::paper::state as paper;
+use crate::features::practice::view as practice;
 use crate::features::present::state as present;
 use crate::features::remedy::{continue_button, remedy};
 use crate::features::request::Request;
@@ -205,6 +206,13 @@ impl App {
     /// Renders the text of a chapter, a challenge or a gallery card below the stage.
     fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
         let page = &self.page(ctx);
+        if let Some(round) = &self.shown.round {
+            return Some(practice::view(
+                round,
+                &self.shown.caption,
+                &self.lessons.tour.onpress(),
+            ));
+        }
         if self.lab.modes().challenge().is_some() {
             return challenge::view(page, self.shown.lesson.as_ref()?, &self.lessons.tour.onpress());
         }

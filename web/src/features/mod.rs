@@ -25,6 +25,7 @@ pub mod opening;
 pub mod page;
 pub mod paper;
 pub mod pointer;
+pub mod practice;
 pub mod preferences;
 pub mod present;
 pub mod remedy;

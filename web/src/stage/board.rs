@@ -241,7 +241,7 @@ impl BoardSvg {
         };
         let moved = hues::separate(&table.neighbouring_terms())
             || table.shows_progress() != self.table.shows_progress()
-            || (&table.hidden, table.hides_match_index) != (&self.table.hidden, self.table.hides_match_index)
+            || (&table.hidden, table.progress_signs) != (&self.table.hidden, self.table.progress_signs)
             || (&table.answers, table.followed) != (&self.table.answers, self.table.followed)
             || grid != self.grid
             || table.columns != self.table.columns

@@ -9,7 +9,7 @@ use crate::stage::svg::{
     visible_label,
 };
 use crate::stage::texts;
-use crate::ui::geometry::{Point, Rect, push_decimal};
+use crate::ui::geometry::{Point, Rect, decimal, push_decimal};
 use raft_lab::modes::chapter::focus::Focus;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
@@ -241,7 +241,10 @@ impl NodeSvg {
     /// election or a commit. Returns true if it showed an election or a commit.
     pub(crate) fn paint(&mut self, mark: &NodeMark, selected: bool, can_pulse: bool) -> bool {
         if self.shown_name.changes_to(Some(node_name(mark.id))) {
-            self.name.set_text_content(Some(&node_name(mark.id).to_string()));
+            let (text, share) = texts::badge(node_name(mark.id));
+            self.name.set_text_content(Some(&text));
+            set(&self.name, "transform", &format!("scale({})", decimal(share, 1)));
+            self.fact.forget();
         }
         let leads = mark.role == Role::Leader && mark.running == Running::Running;
         let before = self.before.replace((leads, mark.commit));
@@ -367,12 +370,12 @@ impl NodeSvg {
         if let Fact::Voted(candidate) = fact {
             let (at, half) = (self.radius * 0.72, (self.radius * 0.3).max(6.0));
             add_rect(&self.ballot, "", Rect::around(Point::new(at, -at), half), 3.0);
-            let name = letter(candidate).to_string();
+            let (name, share) = texts::badge(node_name(candidate));
             add_text(
                 &self.ballot,
                 "",
-                Point::new(at, half * 0.5 - at),
-                half * 1.4,
+                Point::new(at, half * 0.5 * share - at),
+                half * 1.4 * share,
                 &name,
             );
         }

@@ -140,7 +140,7 @@ mod tests {
             (leader, Running::Stopped, 4)
         );
         hand_over(&mut lab, NodeId(2));
-        let name = raft_sim::letter(leader);
+        let name = raft_sim::node_name(leader);
         let text = lab.notice().unwrap().text.clone();
         assert!(
             text.starts_with(&format!("Leader {name} is stopped; 4 nodes")),

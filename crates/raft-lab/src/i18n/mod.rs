@@ -72,6 +72,10 @@ pub const PARTITION_NEEDS_TWO_SIDES: Text = Text::new(
 pub const NO_OP: Text = Text::new("start", "Start");
 pub const APPLIED: Text = Text::new("applied", "angewendet");
 pub const COMMITTED: Text = Text::new("committed", "committet");
+pub const GIVEN: Text = Text::new(
+    "on disk, not known to be committed",
+    "auf der Platte, kein Commit bekannt",
+);
 pub const STORED: Text = Text::new("on disk, not committed", "auf der Platte, nicht committet");
 pub const UNFLUSHED: Text = Text::new(
     "not on disk yet, not committed",

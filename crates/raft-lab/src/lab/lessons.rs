@@ -10,6 +10,7 @@ use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
 use crate::modes::chapter::focus::Focus;
 use crate::modes::chapter::{OpenChapter, Source};
+use crate::modes::practice::{Button, Plan, Round};
 use crate::modes::{OpenLesson, hand_over};
 use crate::parts::Parts;
 use crate::texts;
@@ -60,6 +61,24 @@ impl Lab {
     pub fn begin_challenge(&mut self, challenge: Challenge, number: Option<usize>) {
         self.change(|parts, modes| {
             modes.open(Game::begin(parts, challenge, number).map(OpenLesson::Challenge));
+        });
+    }
+
+    /// Opens a round of practice, as far as its [`Round::progress`] says.
+    pub fn begin_practice(&mut self, plan: Plan, progress: &str) {
+        self.change(|parts, modes| {
+            modes.open(Some(OpenLesson::Practice(Box::new(Round::begin(
+                parts, plan, progress,
+            )))));
+        });
+    }
+
+    /// Presses a button of the open round of practice.
+    pub fn practise(&mut self, button: Button) {
+        self.change(|parts, modes| {
+            if let Some(OpenLesson::Practice(round)) = &mut modes.lesson {
+                round.press(parts, button);
+            }
         });
     }
 

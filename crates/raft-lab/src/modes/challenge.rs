@@ -49,15 +49,15 @@ pub fn built_in(number: usize) -> Option<Challenge> {
     Challenge::parse(CHALLENGES.get(number)?).ok()
 }
 
-/// Finds the challenge with the settings and the seed of a recording. Returns its index and the verdict.
-pub fn judge_recording(recording: &Recording) -> Option<(usize, Verdict)> {
-    (0..CHALLENGES.len()).find_map(|number| {
-        let challenge = built_in(number)?;
-        if challenge.settings != recording.settings || challenge.seed != recording.seed {
-            return None;
-        }
-        Some((number, Referee::judge(&challenge, recording).ok()?))
-    })
+/// Finds the challenge with the settings and the seed of a recording: `own`, or a built-in one. Returns it with the
+/// verdict.
+pub fn judge_recording(recording: &Recording, own: Option<Challenge>) -> Option<(Challenge, Verdict)> {
+    let all = own.into_iter().chain((0..CHALLENGES.len()).filter_map(built_in));
+    all.filter(|one| one.settings == recording.settings && one.seed == recording.seed)
+        .find_map(|challenge| {
+            let verdict = Referee::judge(&challenge, recording).ok()?;
+            Some((challenge, verdict))
+        })
 }
 
 /// An open challenge.
@@ -205,6 +205,9 @@ impl Game {
 
     /// Makes the built-in solution the future of the run, and begins to play it.
     pub(crate) fn show_solution(&mut self, parts: &mut Parts) {
+        if self.challenge().solution.is_empty() {
+            return;
+        }
         self.try_again(parts);
         let solved = self.referee.solve(parts.history.run_mut());
         parts.history.run_mut().go_to(self.referee.begins());

@@ -9,12 +9,13 @@ use crate::history::History;
 use crate::history::branches::BranchId;
 use crate::history::branches::switch::Acted;
 use crate::modes::{Mode, play_paced};
+use crate::narration::notices::Offer;
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::NoScript;
 use crate::story::caption::Caption;
-use raft_sim::given::{self, Candidate, Table, TableError};
-use raft_sim::{Action, Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
+use raft_sim::given::{self, Candidate, NoProof, Row, Table, TableError};
+use raft_sim::{Action, Cluster, Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -35,6 +36,54 @@ pub enum Proof {
     Election(NodeId),
     /// The loss of the entry that this node has at this index.
     Loss(NodeId, Index),
+}
+
+impl Proof {
+    /// Plays the proof to its end, and rewinds it. Shows an error if that fails.
+    pub(crate) fn play(self, table: &Table, parts: &mut Parts) -> Option<Run> {
+        let proved = match self {
+            Self::Election(node) => given::prove_election(table, node),
+            Self::Loss(node, index) => given::prove_loss(table, node, index),
+        };
+        if proved.as_ref().is_err_and(|why| *why == NoProof::Failed) {
+            parts.narration.show_error(texts::PROOF_FAILED.now());
+        }
+        let mut run = proved.ok()?;
+        run.seek(Instant::ZERO);
+        Some(run)
+    }
+
+    /// Returns the entry whose loss it shows.
+    pub(crate) fn entry(self, table: &Table) -> Option<LogId> {
+        let Self::Loss(node, index) = self else {
+            return None;
+        };
+        let (_, row) = table.nodes().find(|(other, _)| *other == node)?;
+        let (_, &term) = (1..).zip(&row.terms).find(|(at, _)| *at == index.0)?;
+        Some(LogId { term, index })
+    }
+
+    /// Returns its result at its end. The story tells most of what comes before.
+    pub(crate) fn caption(self, table: &Table, cluster: &Cluster, end: Instant) -> Option<Caption> {
+        let leader = cluster.leader();
+        let (says, why) = match self {
+            // The story would tell only how the links are cut, and not what for.
+            _ if cluster.links().any(|link| link.cut) => {
+                leader.map_or_else(texts::leader_fails, texts::leads_briefly)
+            }
+            _ if end != cluster.now() => return None,
+            Self::Election(node) if leader == Some(node) => texts::has_won(node),
+            Self::Election(node) => {
+                texts::has_lost(given::candidates(table).iter().find(|one| one.node == node)?)
+            }
+            Self::Loss(..) => texts::is_lost(table, self.entry(table)?, leader?),
+        };
+        Some(Caption {
+            says,
+            why,
+            ..Caption::default()
+        })
+    }
 }
 
 #[derive(Debug, Default)]
@@ -74,6 +123,25 @@ pub fn is_at_table(history: &History) -> bool {
 /// Returns `true` if the run is only a table, so that the next table can take its place.
 pub fn is_draft(history: &History) -> bool {
     is_at_table(history) && history.run().is_at_end()
+}
+
+/// Orders logs by how up to date they are (§5.4.1).
+pub(crate) fn rank(row: &Row) -> (Option<Term>, usize) {
+    (row.terms.last().copied(), row.terms.len())
+}
+
+/// Returns the nodes whose logs do not have this entry.
+pub(crate) fn lacking(table: &Table, entry: LogId) -> Vec<NodeId> {
+    let has_it = |row: &Row| {
+        (1..)
+            .zip(&row.terms)
+            .any(|(index, term)| LogId::new(*term, Index(index)) == entry)
+    };
+    table
+        .nodes()
+        .filter(|(_, row)| !has_it(row))
+        .map(|(node, _)| node)
+        .collect()
 }
 
 /// Reads the fragment `logs/TABLE` of an address. Returns `None` for any other fragment.
@@ -147,16 +215,8 @@ impl Given {
 
     /// Returns the entry whose loss the proof in sight shows.
     pub fn followed(&self, history: &History) -> Option<LogId> {
-        let Proof::Loss(node, index) = self
-            .untouched_proof(history)
-            .filter(|_| !is_at_table(history))?
-            .proof
-        else {
-            return None;
-        };
-        let (_, row) = origin(history)?.nodes().find(|(other, _)| *other == node)?;
-        let (_, &term) = (1..).zip(&row.terms).find(|(at, _)| *at == index.0)?;
-        Some(LogId { term, index })
+        let shown = self.untouched_proof(history).filter(|_| !is_at_table(history))?;
+        shown.proof.entry(origin(history)?)
     }
 
     /// Shows a table, paused. A run in which something has happened stays as a branch.
@@ -208,8 +268,14 @@ impl Given {
 
     /// Returns to the table, and answers a question about it.
     pub fn ask(&mut self, parts: &mut Parts, question: Question) {
+        let has_acted = parts.history.run().place().actions > 1 && !self.shows_proof(&parts.history);
         self.back_to_table(parts);
         self.answer(&parts.history, question);
+        if has_acted && origin(&parts.history).is_some() {
+            parts
+                .narration
+                .notify(texts::ABOUT_THE_TABLE, &[Offer::PreviousBranch]);
+        }
     }
 
     fn answer(&mut self, history: &History, question: Question) {
@@ -232,14 +298,14 @@ impl Given {
 
     /// Plays a proof as a branch of the table. Does nothing for a stopped node or a safe entry.
     pub fn prove(&mut self, parts: &mut Parts, proof: Proof) {
-        let run = origin(&parts.history).and_then(|table| match proof {
-            Proof::Election(node) => given::play_election(table, node),
-            Proof::Loss(node, index) => given::play_loss(table, node, index),
-        });
-        let Some(mut run) = run else { return };
+        let Some(run) = origin(&parts.history)
+            .cloned()
+            .and_then(|table| proof.play(&table, parts))
+        else {
+            return;
+        };
         self.back_to_table(parts);
         let (actions, end) = (run.actions().len(), run.end());
-        run.seek(Instant::ZERO);
         let table = parts.history.replace(run);
         let evicted = parts.history.fork(table, Stamp::default());
         parts.narration.notify_evicted(evicted.as_deref());
@@ -257,28 +323,16 @@ impl Given {
     /// Returns the latest answer, or what a proof has shown. The story tells most of what lies between them.
     pub fn result(&self, history: &History) -> Option<Caption> {
         let (table, cluster) = (origin(history)?, history.cluster());
-        let (says, why) = if is_at_table(history) {
-            let (_, needed) = cluster.running_and_majority();
-            match self.questions(history).last() {
-                None => (texts::STARTS_HERE.into(), texts::STARTS_HERE_WHY.into()),
-                Some(Question::Winners) => texts::winners(table, self.candidates(history), needed),
-                Some(Question::Safe) => texts::safe(table, self.answers(history)?.safe.as_ref()?),
+        if !is_at_table(history) {
+            let shown = self.untouched_proof(history)?;
+            return shown.proof.caption(table, cluster, shown.end);
+        }
+        let (says, why) = match self.questions(history).last() {
+            None => (texts::STARTS_HERE.into(), texts::STARTS_HERE_WHY.into()),
+            Some(Question::Winners) => {
+                texts::winners(self.candidates(history), cluster.running_and_majority().1)
             }
-        } else {
-            let (shown, leader) = (self.untouched_proof(history)?, cluster.leader());
-            match shown.proof {
-                // The story would tell only how the links are cut, and not what for.
-                _ if cluster.links().any(|link| link.cut) => {
-                    leader.map_or_else(texts::leader_fails, texts::leads_briefly)
-                }
-                _ if shown.end != history.now() => return None,
-                Proof::Election(node) if leader == Some(node) => texts::has_won(table, node),
-                Proof::Election(node) => texts::has_lost(
-                    table,
-                    self.candidates(history).iter().find(|one| one.node == node)?,
-                ),
-                Proof::Loss(..) => texts::is_lost(table, self.followed(history)?, leader?),
-            }
+            Some(Question::Safe) => texts::safe(table, self.answers(history)?.safe.as_ref()?),
         };
         Some(Caption {
             says,

@@ -7,6 +7,7 @@ pub mod chapter;
 pub mod given;
 pub(crate) mod hand_over;
 pub mod opening;
+pub mod practice;
 pub mod real;
 pub mod rewritten;
 
@@ -17,8 +18,9 @@ use crate::modes::card::OpenCard;
 use crate::modes::challenge::Game;
 use crate::modes::chapter::OpenChapter;
 use crate::modes::chapter::focus::Focus;
-use crate::modes::given::Given;
+use crate::modes::given::{Given, Proof};
 use crate::modes::opening::Opening;
+use crate::modes::practice::Round;
 use crate::modes::real::Real;
 use crate::modes::rewritten::Rewritten;
 use crate::parts::Parts;
@@ -79,6 +81,7 @@ pub enum OpenLesson {
     Chapter(OpenChapter),
     Card(OpenCard),
     Challenge(Game),
+    Practice(Box<Round>),
 }
 
 /// An open lesson directs its run. Without one, the mode follows from where the run in sight has come from.
@@ -99,6 +102,7 @@ macro_rules! current {
             Some(OpenLesson::Chapter(chapter)) => chapter,
             Some(OpenLesson::Card(card)) => card,
             Some(OpenLesson::Challenge(game)) => game,
+            Some(OpenLesson::Practice(round)) => &$($mut)? **round,
             None if $modes.real.directs($history) => &$($mut)? $modes.real,
             None if given::origin($history).is_some() => &$($mut)? $modes.given,
             None if $modes.rewritten.finding($history).is_some() => &$($mut)? $modes.rewritten,
@@ -126,6 +130,9 @@ impl Modes {
     pub(crate) fn follow(&mut self, parts: &mut Parts) {
         self.lesson.take_if(|_| !parts.history.is_in_lesson());
         self.real.follow(parts);
+        if raft_sim::show_node_labels(parts.history.cluster().given()) {
+            parts.narration.discard_feed();
+        }
     }
 
     /// Returns the open chapter, or the one that narrates the open card.
@@ -151,6 +158,21 @@ impl Modes {
         }
     }
 
+    pub const fn practice(&self) -> Option<&Round> {
+        match &self.lesson {
+            Some(OpenLesson::Practice(round)) => Some(round),
+            _ => None,
+        }
+    }
+
+    /// Plays the proof of an answer on the board.
+    pub fn prove(&mut self, parts: &mut Parts, proof: Proof) {
+        match &mut self.lesson {
+            Some(OpenLesson::Practice(round)) => round.prove(parts, proof),
+            _ => self.given.prove(parts, proof),
+        }
+    }
+
     /// Returns the address of the open lesson, without the `#`. The user's own has none, because its link holds its text.
     pub fn lesson_address(&self) -> Option<String> {
         let chapter = || self.chapter()?.address();
@@ -159,5 +181,6 @@ impl Modes {
             .map(OpenCard::address)
             .or_else(chapter)
             .or_else(challenge)
+            .or_else(|| self.practice().map(Round::address))
     }
 }

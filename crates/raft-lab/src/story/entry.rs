@@ -128,7 +128,9 @@ fn who(nodes: &[NodeId]) -> String {
     if nodes.len() > NAMED_VOTERS_MAX {
         return count(nodes);
     }
-    let names: String = nodes.iter().map(|node| node_name(*node).to_string()).collect();
+    let names: Vec<_> = nodes.iter().map(|node| node_name(*node).to_string()).collect();
+    let has_labels = names.iter().any(|name| name.len() > 1 && !name.starts_with('#'));
+    let names = names.join(if has_labels { "+" } else { "" });
     names.replace('#', ",").replacen(',', "#", 1)
 }
 
@@ -161,6 +163,7 @@ pub fn state(entry: &EntryView, node: &NodeView) -> String {
         _ if is_committed_elsewhere(entry) => {
             i18n::committed_unknown_to_node(node_name(node.id), node.status.commit.0)
         }
+        (false, false, true) if entry.store == Some(StoreEntry::Given) => i18n::GIVEN.to_owned(),
         (false, false, true) => i18n::STORED.to_owned(),
         (false, false, false) => i18n::UNFLUSHED.to_owned(),
     }

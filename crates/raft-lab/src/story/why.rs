@@ -8,6 +8,7 @@ pub mod texts;
 
 use crate::format::with_capital;
 use crate::i18n::{self, Text};
+use crate::modes::given::texts::{COMMITS_ARE_UNKNOWN, why_safe};
 use crate::story::causes::{outage, past};
 use crate::story::entry::{is_committed_elsewhere, state};
 use crate::story::silence::texts::entry_lags;
@@ -534,6 +535,10 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
         && let Some(view) = Observed::node(cluster, node)
     {
         return vec![with_capital(&state(entry, &view)) + "."];
+    }
+    if let Some(table) = cluster.given().filter(|_| cluster.now() == Instant::ZERO) {
+        let safe = table.is_safe(entry.id).then(|| why_safe(table, entry.id));
+        return safe.into_iter().chain([COMMITS_ARE_UNKNOWN.into()]).collect();
     }
     let Some(leader) = leader else {
         return vec![texts::no_leader_commits(followed(cluster))];

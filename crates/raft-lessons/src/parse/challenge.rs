@@ -42,7 +42,6 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
         ("goal", "`goal: C leads`"),
         ("allowed", "`allowed: stop, cut`"),
         ("par", "`par: 1`, the fewest moves known"),
-        ("solve", "`solve: stop A`, the first step of a solution"),
     ] {
         if !own.iter().any(|line| line.key == key) {
             faults.push(Fault {

@@ -1,4 +1,4 @@
-//! Parses the logs that a lesson starts from: `log A: 1 1 4 4`.
+//! Parses the logs that a lesson starts from: `log A: 1 1 4 4`, or with a label, `log A: S1: 1 1 4 4`.
 
 use super::lines::Line;
 use crate::chapter::Chapter;
@@ -9,8 +9,8 @@ use raft_sim::story::Language;
 
 /// Reads the `log` lines of a header, after all its other lines.
 pub(super) fn read(header: &[Line<'_>], chapter: &mut Chapter) -> Result<(), Fault> {
-    let rows: Vec<_> = header.iter().filter(|line| line.key == "log").collect();
-    let Some(first) = rows.first() else {
+    let mut rows: Vec<_> = header.iter().filter(|line| line.key == "log").collect();
+    let Some(&first) = rows.first() else {
         return Ok(());
     };
     let count = u32::try_from(rows.len()).unwrap_or(u32::MAX);
@@ -31,9 +31,11 @@ pub(super) fn read(header: &[Line<'_>], chapter: &mut Chapter) -> Result<(), Fau
         return Err(fault(line, what));
     }
     let last = ('A'..='Z').take(rows.len()).last().unwrap_or('A');
+    let name_of = |row: &Line<'_>| row.language.unwrap_or_default().to_ascii_uppercase();
+    raft_sim::sort_few(&mut rows, |row| name_of(row).chars().next());
     let mut text = String::new();
-    for row in &rows {
-        let name = row.language.unwrap_or_default().to_ascii_uppercase();
+    for (at, row) in rows.iter().enumerate() {
+        let name = name_of(row);
         if !name
             .parse()
             .is_ok_and(|letter: char| ('A'..=last).contains(&letter))
@@ -41,10 +43,19 @@ pub(super) fn read(header: &[Line<'_>], chapter: &mut Chapter) -> Result<(), Fau
             let what = format!("name the nodes by letters from A, and leave none out: `log {last}: 1 1 4`");
             return Err(fault(row, what));
         }
-        text.extend([&name, ": ", &row.value, "\n"]);
+        if rows[..at].iter().any(|earlier| name_of(earlier) == name) {
+            return Err(fault(row, "an earlier line has the same label".to_owned()));
+        }
+        let has_label = row.value.contains(':');
+        // A slash would begin another row.
+        text.extend([
+            if has_label { "" } else { ":" },
+            &row.value.replace('/', "\u{2215}"),
+            "/",
+        ]);
     }
-    let table = Table::parse(&text).map_err(|error| {
-        let row = rows.get(error.line().saturating_sub(1)).unwrap_or(first);
+    let table = Table::from_address(&text).map_err(|error| {
+        let row = rows.get(error.line().saturating_sub(1)).unwrap_or(&first);
         fault(row, error.cause(Language::English))
     })?;
     chapter.settings = table.adapt(chapter.settings.clone());

@@ -30,6 +30,10 @@ pub(super) enum Problem {
     IndexesOrLog,
     TitleOrLog,
     NumbersOrTerms,
+    NumberOrLog,
+    OtherShape,
+    Digits(u64),
+    UnknownState(String),
     Groups,
     NotATerm(String),
     EntryAfterTerm,
@@ -101,8 +105,8 @@ impl Problem {
             ),
             Self::Indexes => tr!(
                 language,
-                "indexes must count 1, 2, 3 and so on",
-                "Die Indizes müssen 1, 2, 3 und so weiter zählen"
+                "indexes must count up, as in 1, 2, 3",
+                "Die Indizes müssen aufwärts zählen, etwa 1, 2, 3"
             ),
             Self::IndexesOrLog => tr!(
                 language,
@@ -119,6 +123,26 @@ impl Problem {
                 "the first column may number the lines, so begin each node’s line with a label and a colon",
                 "Die erste Spalte zählt vielleicht die Zeilen, also beginne die Zeile jedes Knotens mit Name und Doppelpunkt"
             ),
+            Self::NumberOrLog => tr!(
+                language,
+                "this may be a page number or a log, so delete it, or put a label before each log",
+                "Das kann eine Seitenzahl oder ein Log sein, also lösche es oder schreibe vor jedes Log einen Namen"
+            ),
+            Self::OtherShape => tr!(
+                language,
+                "this line does not begin like the others, so delete it, or label it as they are",
+                "Diese Zeile beginnt anders als die übrigen, also lösche sie oder benenne sie wie diese"
+            ),
+            Self::Digits(digits) => tr!(
+                language,
+                "“{digits}” may be one term or several, so put spaces between them, or add “term {digits}”",
+                "„{digits}“ kann ein Term oder mehrere sein, also setze Leerzeichen dazwischen oder ergänze „Term {digits}“"
+            ),
+            Self::UnknownState(word) => tr!(
+                language,
+                "a table cannot say “{word}” of a node, only “stopped” or “term 5”",
+                "Eine Tabelle kann von einem Knoten nicht „{word}“ sagen, nur „gestoppt“ oder „Term 5“"
+            ),
             Self::Groups => tr!(
                 language,
                 "write one log on each line, with the same separator between all its terms",
@@ -126,8 +150,8 @@ impl Problem {
             ),
             Self::NotATerm(word) => tr!(
                 language,
-                "in place of “{word}”, write a term from 1 up, “stopped” or “term 5”",
-                "Schreibe statt „{word}“ einen Term ab 1, „gestoppt“ oder „Term 5“"
+                "“{word}” is no term, so write only the term of each entry, from 1 up, as in “A: 1 1 4”",
+                "„{word}“ ist kein Term, also schreibe nur den Term jedes Eintrags, ab 1, etwa „A: 1 1 4“"
             ),
             Self::EntryAfterTerm => tr!(
                 language,

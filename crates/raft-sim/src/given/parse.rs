@@ -1,4 +1,4 @@
-//! Reads the rows of a table as people type or paste them.
+//! Reads the words of one row, and the rows of an address. Nothing here guesses: `paste` does.
 
 use super::error::{Problem, TableError};
 use super::{Row, Table};
@@ -6,178 +6,84 @@ use crate::{Settings, letter};
 use raft::{NodeId, Term};
 
 /// What separates the cells of a spreadsheet or a Markdown table. Commas are also typed between terms.
-const CELL_ENDS: [char; 3] = ['\t', ';', '|'];
-/// Slides break a line with a vertical tab.
-const LINE_ENDS: [char; 7] = ['\n', '\r', '\u{b}', '\u{c}', '\u{85}', '\u{2028}', '\u{2029}'];
-const NODE_WORDS: &str = "node server leader follower replica peer knoten log";
-const INDEX_WORDS: &str =
+pub(super) const CELL_ENDS: [char; 3] = ['\t', ';', '|'];
+pub(super) const INDEX_WORDS: &str =
     "index indexes indices indizes idx logindex log-index log_index position slot entry eintrag";
-const EMPTY_WORDS: &str = "- -- \u{2013} \u{2014} \u{2205} _ empty leer";
-const STOPPED_WORDS: &str = "stopped gestoppt crashed down";
+pub(super) const EMPTY_WORDS: &str = "- -- \u{2013} \u{2014} \u{2205} _ empty leer";
+pub(super) const STOPPED_WORDS: &str =
+    "stopped crashed down failed offline dead off gestoppt ausgefallen abgest\u{fc}rzt";
 
-/// Returns each row with the number of its line.
-pub(super) fn rows(text: &str) -> Result<Vec<(usize, Row)>, TableError> {
-    if text.len() > Table::BYTES_MAX {
-        return Err(Problem::TooLong.at(0));
-    }
-    let text = text
-        .replace("\r\n", "\n")
-        .replace(['\u{feff}', '\u{200b}', '"', '`'], "")
-        .replace("**", "")
-        .replace('\u{ff1a}', ":");
-    let (mut rows, mut previous) = (Vec::new(), "");
-    for (number, line) in (1..).zip(text.split(LINE_ENDS)) {
-        let line = line.trim_start_matches(ends_word);
-        if !is_ruler(line, rows.is_empty())
-            && let Some(row) = read_line(line, rows.is_empty()).map_err(|problem| problem.at(number))?
-        {
-            // Above `Bob: 1`, the line `Alice:` is hardly a title.
-            if rows.is_empty() && is_plain_name(previous) && row.label.as_deref().is_some_and(is_plain_name) {
-                return Err(Problem::TitleOrLog.at(number - 1));
-            }
-            rows.push((number, row));
+/// Returns each row with its number. Each part between slashes is a row: `LABEL:WORDS`, or only `WORDS`.
+pub(super) fn address(address: &str) -> Result<Vec<(usize, Row)>, TableError> {
+    let (address, mut rows) = (without_markup(address)?, Vec::new());
+    for (number, part) in (1..).zip(address.split('/')) {
+        if part.trim().is_empty() {
+            continue;
         }
-        previous = line.trim_end_matches(ends_word).trim_end_matches(':');
+        let (label, body) = part.split_once(':').unwrap_or(("", part));
+        let mut row = read_body(body.trim_start_matches(ends_word)).map_err(|problem| problem.at(number))?;
+        row.label = Some(clean_label(label)).filter(|label| !label.is_empty());
+        if row
+            .label
+            .as_ref()
+            .is_some_and(|label| has_word_in(INDEX_WORDS, label))
+        {
+            return Err(Problem::OtherShape.at(number));
+        }
+        rows.push((number, row));
     }
     Ok(rows)
 }
 
-fn ends_cell(char: char) -> bool {
+/// Removes quotes, and what a text gains by being copied.
+pub(super) fn without_markup(text: &str) -> Result<String, TableError> {
+    if text.len() > Table::BYTES_MAX {
+        return Err(Problem::TooLong.at(0));
+    }
+    let text = text.replace(['\u{feff}', '\u{200b}', '"', '`'], "");
+    Ok(text.replace("**", "").replace('\u{ff1a}', ":"))
+}
+
+/// Removes what separates rows and cells from a label.
+pub(super) fn clean_label(label: &str) -> String {
+    let is_separator =
+        |char: char| "/\u{2028}\u{2029}".contains(char) || char.is_control() || ends_cell(char);
+    let label = label.replace(is_separator, " ");
+    label.trim_start_matches(is_decoration).trim().to_owned()
+}
+
+pub(super) fn ends_cell(char: char) -> bool {
     char == ',' || CELL_ENDS.contains(&char)
 }
 
-fn ends_word(char: char) -> bool {
+pub(super) fn ends_word(char: char) -> bool {
     char.is_whitespace() || ends_cell(char)
 }
 
-fn words(text: &str) -> Vec<&str> {
+pub(super) fn words(text: &str) -> Vec<&str> {
     let parts = text.split(|char| ends_word(char) || "[](){}=".contains(char));
     parts.filter(|word| !word.is_empty()).collect()
 }
 
-fn is_in(list: &str, word: &str) -> bool {
+pub(super) fn is_in(list: &str, word: &str) -> bool {
     list.split(' ').any(|known| known.eq_ignore_ascii_case(word))
 }
 
-fn has_word_in(list: &str, text: &str) -> bool {
+pub(super) fn has_word_in(list: &str, text: &str) -> bool {
     words(text).iter().any(|word| is_in(list, word))
 }
 
-fn is_number(word: &str) -> bool {
+pub(super) fn is_number(word: &str) -> bool {
     word.parse::<u64>().is_ok()
 }
 
-fn count_numbers(text: &str) -> usize {
+pub(super) fn count_numbers(text: &str) -> usize {
     words(text).iter().filter(|word| is_number(word)).count()
 }
 
-fn has_adjacent_numbers(text: &str) -> bool {
-    words(text)
-        .windows(2)
-        .any(|pair| is_number(pair[0]) && is_number(pair[1]))
-}
-
 /// The characters of rulers and bullets.
-fn is_decoration(char: char) -> bool {
+pub(super) fn is_decoration(char: char) -> bool {
     ends_word(char) || "-=_+:*\u{2022}\u{2500}".contains(char)
-}
-
-/// Single dashes are an empty log, except below the header of a Markdown table.
-fn is_ruler(line: &str, is_first: bool) -> bool {
-    line.chars().all(is_decoration) && (!has_word_in(EMPTY_WORDS, line) || is_first && line.contains('|'))
-}
-
-/// Returns `None` for a title or a row of indexes.
-fn read_line(line: &str, is_first: bool) -> Result<Option<Row>, Problem> {
-    let (label, body, is_certain) = split_label(line);
-    // A slash separates the rows of an address.
-    let label = label.replace(
-        |char: char| char == '/' || char.is_control() || ends_cell(char),
-        " ",
-    );
-    let label = label.trim_start_matches(is_decoration).trim();
-    let (row, has_colon) = (read_body(body), line.contains(':'));
-    let counts = row.as_ref().is_ok_and(|row| counts_up(&row.terms));
-    if label == "#" || has_word_in(INDEX_WORDS, label) {
-        let has_numbers = row.is_ok_and(|row| !row.terms.is_empty()) || has_word_in("0", body);
-        return if counts || !has_numbers {
-            Ok(None)
-        } else {
-            Err(Problem::Indexes)
-        };
-    }
-    if !is_short_name(label) {
-        let (name, rest) = (words(label), words(body));
-        let is_node_word = name.first().is_some_and(|word| is_in(NODE_WORDS, word));
-        if is_first && counts && is_certain && !has_colon && name.len() == 1 && rest.len() > 1 {
-            let is_header = is_node_word && !is_in("follower", label);
-            return is_header.then_some(None).ok_or(Problem::UnclearLabel);
-        }
-        let names_node =
-            is_node_word && (count_numbers(line) > 0 || name.get(1).is_some_and(|word| is_short_name(word)));
-        let has_log = has_adjacent_numbers(line)
-            || rest.first().is_some_and(|word| is_certain && is_number(word))
-            || row.is_ok() && (body.contains('[') || rest.len() > count_numbers(body));
-        if !names_node && !has_log {
-            if is_first {
-                return Ok(None);
-            } else if !has_colon {
-                return Err(Problem::UnclearLabel);
-            }
-        }
-        if !is_certain || has_adjacent_numbers(label) {
-            return Err(Problem::UnclearLabel);
-        }
-    }
-    let mut row = row?;
-    row.is_stopped |= has_word_in(STOPPED_WORDS, label);
-    row.label = (!label.is_empty()).then(|| label.to_owned());
-    Ok(Some(row))
-}
-
-/// Returns the label, the rest, and whether a colon or the end of a cell stands between them.
-fn split_label(line: &str) -> (&str, &str, bool) {
-    if let Some((label, body)) = line.split_once(':') {
-        let body = body.trim_start();
-        return (label, body.strip_prefix(ends_cell).unwrap_or(body), true);
-    }
-    let end = line
-        .find(|char| ends_word(char) || "=[".contains(char))
-        .unwrap_or(line.len());
-    let (word, rest) = line.split_at(line[..end].find(')').map_or(end, |bracket| bracket + 1));
-    let bare = word.trim_start_matches('(');
-    let is_ordinal = bare.strip_suffix(['.', ')']).is_some_and(is_number);
-    let is_name =
-        bare.starts_with(|char: char| char.is_alphabetic() || char == '#') && read_body(word).is_err();
-    if !is_ordinal && !is_name {
-        return ("", line, true);
-    }
-    // In `Server 1, 1, 2`, the first number may be a term.
-    let before_comma = line.split_once(',').filter(|(cell, _)| cell.trim() == word);
-    let cell = before_comma.or(line.split_once(CELL_ENDS));
-    if let Some((cell, body)) = cell.filter(|(cell, _)| cell.trim() == word || !is_short_name(word)) {
-        return (cell, body, true);
-    }
-    match line
-        .get(..9)
-        .filter(|start| start.eq_ignore_ascii_case("log index"))
-    {
-        Some(start) => (start, line[9..].trim_start_matches(ends_word), true),
-        None => (word, rest, false),
-    }
-}
-
-/// `A`, `(a)`, `S1` and `leader` need no colon. `Figure` in `Figure 7` is no such name.
-fn is_short_name(label: &str) -> bool {
-    let is_short = label.chars().filter(|char| char.is_alphabetic()).count() <= 1;
-    let is_numbered = label.ends_with(|char: char| char.is_ascii_digit());
-    let mut chars = label.strip_prefix('#').unwrap_or(label).chars();
-    chars.all(|char| char.is_alphanumeric() || "().-_".contains(char))
-        && (is_short || is_numbered || is_in("leader", label))
-}
-
-fn is_plain_name(text: &str) -> bool {
-    text.chars().all(char::is_alphabetic) && !is_short_name(text)
 }
 
 /// Terms in groups, as in `1 1; 1 2`, may be several logs, or a log and another column.
@@ -189,7 +95,7 @@ fn has_groups(terms: &str) -> bool {
     })
 }
 
-fn read_body(body: &str) -> Result<Row, Problem> {
+pub(super) fn read_body(body: &str) -> Result<Row, Problem> {
     let (mut row, mut has_ended) = (Row::default(), false);
     let body = body.to_ascii_lowercase();
     let cells = body
@@ -228,38 +134,6 @@ fn read_body(body: &str) -> Result<Row, Problem> {
         return Err(Problem::Groups);
     }
     Ok(row)
-}
-
-fn counts_up(terms: &[Term]) -> bool {
-    !terms.is_empty() && (1..).zip(terms).all(|(index, term)| term.0 == index)
-}
-
-/// Rejects a row without a label that may be the indexes.
-pub(super) fn check_for_indexes(rows: &[(usize, Row)]) -> Result<(), TableError> {
-    let [first, (_, second), ..] = rows else {
-        return Ok(());
-    };
-    let (last, above) = (&rows[rows.len() - 1], &rows[..rows.len() - 1]);
-    let is_header = second.label.is_some() || first.1.terms.len() > 3;
-    let is_footer = last.1.terms.len() > 1 && above.iter().all(|(_, row)| row.label.is_some());
-    for ((line, row), is_suspect) in [(first, is_header), (last, is_footer)] {
-        let is_longest = rows.iter().all(|(_, other)| other.terms.len() <= row.terms.len());
-        if row.label.is_none() && counts_up(&row.terms) && is_longest && is_suspect {
-            return Err(Problem::IndexesOrLog.at(*line));
-        }
-    }
-    Ok(())
-}
-
-/// Rejects rows without labels whose first terms may be the numbers of the nodes.
-pub(super) fn check_first_column(rows: &[(usize, Row)]) -> Result<(), TableError> {
-    let is_numbered = (1..)
-        .zip(rows)
-        .all(|(number, (_, row))| row.label.is_none() && row.terms.first() == Some(&Term(number)));
-    if rows.len() > 2 && is_numbered {
-        return Err(Problem::NumbersOrTerms.at(rows[0].0));
-    }
-    Ok(())
 }
 
 pub(super) fn check_limits(rows: &[(usize, Row)]) -> Result<(), TableError> {

@@ -34,26 +34,67 @@ impl Timer {
     }
 }
 
-/// Continues [`Table::start`] with an election of `node`, until it has lost, or has repaired the log of every
-/// running node. Returns `None` unless the node is running.
-#[must_use]
-pub fn play_election(table: &Table, node: NodeId) -> Option<Run> {
-    let mut run = table.start();
-    campaign(&mut run, node)?;
-    if run.cluster().leader() == Some(node) {
-        repair(&mut run, node)?;
-    }
-    Some(run)
+/// Why there is no run that shows an election or a loss.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum NoProof {
+    /// The node is stopped or unknown, or has no entry at that index.
+    #[error("the table has no such running node, or no such entry")]
+    Missing,
+    /// Every future leader has the entry.
+    #[error("the entry is safe")]
+    Safe,
+    /// The run did not go as planned, which is a fault of this crate.
+    #[error("the run that should prove the answer has failed")]
+    Failed,
 }
 
-/// Continues [`Table::start`] until no log has the entry that `node` has at `index`. Returns `None` if there is no
-/// such entry, or if it is safe.
+/// Continues [`Table::start`] with an election of `node`, until it has lost, or has repaired the log of every
+/// running node.
+///
+/// # Errors
+/// The node is not running, or the run fails.
+pub fn prove_election(table: &Table, node: NodeId) -> Result<Run, NoProof> {
+    let mut run = table.start();
+    run.cluster().core(node).ok_or(NoProof::Missing)?;
+    campaign(&mut run, node).ok_or(NoProof::Failed)?;
+    if run.cluster().leader() == Some(node) {
+        repair(&mut run, node).ok_or(NoProof::Failed)?;
+    }
+    Ok(run)
+}
+
+/// Continues [`Table::start`] until no log has the entry that `node` has at `index`.
+///
+/// # Errors
+/// There is no such entry, or it is safe, or the run fails.
+pub fn prove_loss(table: &Table, node: NodeId, index: Index) -> Result<Run, NoProof> {
+    let run = table.start();
+    let entry = entry_at(run.cluster(), node, index).ok_or(NoProof::Missing)?;
+    if table.is_safe(entry) {
+        return Err(NoProof::Safe);
+    }
+    lose(table, run, entry).ok_or(NoProof::Failed)
+}
+
+/// Like [`prove_election`], without the reason for `None`.
+#[deprecated(note = "use `prove_election`")]
+#[must_use]
+pub fn play_election(table: &Table, node: NodeId) -> Option<Run> {
+    prove_election(table, node).ok()
+}
+
+/// Like [`prove_loss`], without the reason for `None`.
+#[deprecated(note = "use `prove_loss`, which tells a safe entry from a failure")]
 #[must_use]
 pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
-    let mut run = table.start();
-    let entry = entry_at(run.cluster(), node, index)?;
+    prove_loss(table, node, index).ok()
+}
+
+fn lose(table: &Table, mut run: Run, entry: LogId) -> Option<Run> {
     let nodes: Vec<_> = run.cluster().ids().collect();
-    let without = (0..nodes.len()).filter(|row| entry_at(run.cluster(), nodes[*row], index) != Some(entry));
+    let without =
+        (0..nodes.len()).filter(|row| entry_at(run.cluster(), nodes[*row], entry.index) != Some(entry));
     let winner = without.max_by_key(|row| rank(&table.rows()[*row].terms))?;
     let rounds = rounds_before(table, winner)?;
     for (node, _) in table.nodes().filter(|(_, row)| row.is_stopped) {
@@ -73,7 +114,7 @@ pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
     Some(run)
 }
 
-/// Restores the timers and limits that [`play_loss`] has changed, for a run that leaves the proof before its end.
+/// Restores the timers and limits that [`prove_loss`] has changed, for a run that leaves the proof before its end.
 pub fn abandon_proof(run: &mut Run) {
     let cluster = run.cluster();
     let is_suspended = |node: &NodeId| Timer::Suspended.is_set(cluster, *node);

@@ -1,7 +1,7 @@
 //! A table of logs from which a cluster can start.
 
 use super::error::{Problem, TableError};
-use super::{parse, rules};
+use super::{Reading, parse, paste, rules};
 use crate::{Action, Cluster, Observed, Run, Running, Settings, letter};
 use raft::{HardState, Index, Micros, NodeId, Term};
 use std::fmt;
@@ -55,18 +55,23 @@ impl Table {
     /// # Errors
     /// The text is ambiguous or beyond a limit, or no cluster can have these logs.
     pub fn parse(text: &str) -> Result<Self, TableError> {
-        let rows = parse::rows(text)?;
-        parse::check_for_indexes(&rows)?;
-        parse::check_first_column(&rows)?;
-        Self::new(rows)
+        Self::read(text).map(|reading| reading.table)
     }
 
-    /// Reads an [`address`](Self::address).
+    /// Like [`Table::parse`], and also tells which lines were no logs.
+    ///
+    /// # Errors
+    /// As for [`Table::parse`].
+    pub fn read(text: &str) -> Result<Reading, TableError> {
+        paste::read(text)
+    }
+
+    /// Reads an [`address`](Self::address). Each of its parts is a row: none is taken for a title or for indexes.
     ///
     /// # Errors
     /// As for [`Table::parse`]. Each part between slashes counts as a line.
     pub fn from_address(address: &str) -> Result<Self, TableError> {
-        Self::new(parse::rows(&address.replace('/', "\n"))?)
+        Self::new(parse::address(address)?)
     }
 
     /// Returns the present logs of a cluster's voters.
@@ -80,8 +85,9 @@ impl Table {
         for (line, view) in (1..).zip(voters.filter_map(|node| cluster.node(node))) {
             let indexes = (1..=view.status.last.index.0).take(Self::ENTRIES_MAX + 1);
             let terms = indexes.map(|index| Some(cluster.entry(view.id, Index(index))?.id.term));
+            let label = cluster.given().and_then(|table| table.label(view.id));
             let row = Row {
-                label: Some(letter(view.id).to_string()),
+                label: Some(label.map_or_else(|| letter(view.id).to_string(), str::to_owned)),
                 terms: terms.collect::<Option<_>>().ok_or(Problem::Compacted.at(line))?,
                 is_stopped: view.running == Running::Stopped,
                 term: Some(view.status.term),
@@ -104,7 +110,7 @@ impl Table {
         Ok(table)
     }
 
-    fn new(mut rows: Vec<(usize, Row)>) -> Result<Self, TableError> {
+    pub(super) fn new(mut rows: Vec<(usize, Row)>) -> Result<Self, TableError> {
         parse::check_limits(&rows)?;
         parse::order_by_letters(&mut rows);
         let (lines, rows): (Vec<_>, _) = rows.into_iter().unzip();
@@ -124,6 +130,12 @@ impl Table {
     /// Each node with its row.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &Row)> {
         (1..).map(NodeId).zip(&self.rows)
+    }
+
+    /// The user's name for a node, unless that is its letter.
+    #[must_use]
+    pub fn label(&self, node: NodeId) -> Option<&str> {
+        self.nodes().find(|(id, _)| *id == node)?.1.label.as_deref()
     }
 
     /// Returns this table with one node stopped or running.

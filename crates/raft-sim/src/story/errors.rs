@@ -243,7 +243,9 @@ impl Localized for LinkError {
             ),
             Self::NoRun => "dieser Link enthält keinen Lauf: Nach dem # fehlt run=".into(),
             Self::Part { name } => {
-                format!("der Link hat einen Teil „{name}“; möglich sind nur run, event und note, je einmal")
+                format!(
+                    "der Link hat einen Teil „{name}“; möglich sind nur run, event, note und lesson, je einmal"
+                )
             }
             Self::Event { found } => {
                 format!("„{found}“ ist keine Ereignisnummer: Schreibe eine ganze Zahl")

@@ -6,6 +6,7 @@ mod pasted;
 mod proofs;
 mod published;
 mod random;
+mod stray_lines;
 mod sweep;
 
 use raft_sim::given::{Row, Table};

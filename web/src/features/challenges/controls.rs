@@ -68,6 +68,8 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Opti
         ("course-again", tour_texts::AGAIN, Press::TryAgain)
     } else if game.hints() < challenge.hints.len() {
         ("course-hint", tour_texts::HINT, Press::Hint)
+    } else if challenge.solution.is_empty() {
+        ("course-again", tour_texts::AGAIN, Press::TryAgain)
     } else {
         ("course-show", tour_texts::SHOW_ME, Press::Show)
     };

@@ -11,7 +11,7 @@ use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::decoded;
 use raft_lab::modes::given::{self, Proof, Question};
-use raft_sim::given::{FIGURE_7, Table, TableError};
+use raft_sim::given::{FIGURE_7, Reading, Table, TableError};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 
@@ -37,6 +37,8 @@ pub(super) enum Problem {
 pub struct Editor {
     pub(super) text: String,
     pub(super) problem: Option<Problem>,
+    /// How the text was read, if the user has typed it.
+    pub(super) reading: Option<Reading>,
     /// The lab's table when the editor last looked. Another one replaces the text.
     known: Option<Table>,
     was_at_table: bool,
@@ -50,8 +52,16 @@ impl Editor {
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         match msg {
             Msg::Text(text) => {
-                self.show(Table::parse(&text).map_err(Problem::Text), lab, runs);
-                self.text = text;
+                let reading = Table::read(&text);
+                self.show(
+                    reading
+                        .clone()
+                        .map(|reading| reading.table)
+                        .map_err(Problem::Text),
+                    lab,
+                    runs,
+                );
+                (self.text, self.reading) = (text, reading.ok());
                 return Reply::RENDER;
             }
             Msg::Step(by) => {
@@ -134,7 +144,7 @@ impl Editor {
         } else {
             set_questions(lab, "");
         }
-        self.problem = table.err();
+        (self.problem, self.reading) = (table.err(), None);
         self.known = given::origin(lab.history()).cloned();
     }
 
@@ -160,7 +170,7 @@ impl Editor {
         if self.known.as_ref() != table {
             self.known = table.cloned();
             self.text = table.map(Table::to_string).unwrap_or_default();
-            self.problem = None;
+            (self.problem, self.reading) = (None, None);
             closes |= table.is_none();
             if is_at_table {
                 layout.show(Panel::Logs);

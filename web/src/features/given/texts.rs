@@ -2,7 +2,7 @@
 
 use crate::i18n::{Text, language};
 use raft_lab::say;
-use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, TableError};
+use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, Reading, TableError};
 
 pub const LOGS: Text = Text::same("Logs");
 pub(super) const FORMAT: Text = Text::new(
@@ -19,10 +19,15 @@ pub(super) const EXAMPLES: [(Text, &str); 3] = [
 pub(super) const WHO_CAN_WIN: Text = Text::new("Who can win?", "Wer kann gewinnen?");
 pub(super) const WHICH_ARE_SAFE: Text = Text::new("Which entries are safe?", "Welche Einträge sind sicher?");
 pub(super) const RUN_FROM_HERE: Text = Text::new("Run from here", "Ab hier abspielen");
-pub(super) const BREAKS_NO_RULE: Text = Text::new(
+const BREAKS_NO_RULE: Text = Text::new(
     "No rule of logs is broken. Whether elections could have led here is not checked.",
     "Keine Log-Regel ist verletzt. Ob Wahlen hierher führen können, wird nicht geprüft.",
 );
+
+pub(super) fn good_text(reading: Option<&Reading>) -> String {
+    let read = reading.map(|reading| reading.sentence(language()) + " ");
+    read.unwrap_or_default() + BREAKS_NO_RULE.now()
+}
 
 pub(super) fn bad_text(error: &TableError) -> String {
     let sentence = error.sentence(language());

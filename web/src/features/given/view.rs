@@ -41,7 +41,7 @@ impl Editor {
         let (status, cells) = match &self.problem {
             Some(Problem::Text(error)) => (texts::bad_text(error), marked_rows(error)),
             Some(Problem::Cluster(error)) => (texts::bad_cluster(error), Html::default()),
-            None => (texts::BREAKS_NO_RULE.into(), Html::default()),
+            None => (texts::good_text(self.reading.as_ref()), Html::default()),
         };
         let elections = lab.modes().given.candidates(lab.history()).iter().filter_map(|one| {
             let verdict = verdict(table?, one);
@@ -70,12 +70,12 @@ impl Editor {
                     { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
                     { main }
                 </div>
+                <div class="logs-votes">{ for elections }</div>
                 <div class="logs-status">
                     <p id="logs-status" role="status" class={self.problem.is_some().then_some("fault")}>{ status }</p>
                     { cells }
                     { edit }
                 </div>
-                <div class="logs-votes">{ for elections }</div>
                 <p id="logs-format" class="quiet">{ texts::FORMAT.now() }</p>
             </div>
         }

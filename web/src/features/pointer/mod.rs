@@ -221,7 +221,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         }
         Target::Selection(selection) => return details(selection),
         Target::Link(a, b) => lab.toggle_link(a, b),
-        Target::Proof(proof) => lab.change(|parts, modes| modes.given.prove(parts, proof)),
+        Target::Proof(proof) => lab.change(|parts, modes| modes.prove(parts, proof)),
     }
     Request::RunChanged.into()
 }

@@ -15,6 +15,10 @@ impl Runs {
         match Link::from_fragment(fragment) {
             Ok(Link { recording, event }) => {
                 self.linked = true;
+                let mut lessons = fragment
+                    .split('&')
+                    .filter_map(|part| LessonLink::from_fragment(part).ok());
+                self.lesson = lessons.next().map(|link| link.text).or(self.lesson.take());
                 lab.change(|parts, _| {
                     parts
                         .history
@@ -81,6 +85,20 @@ impl Runs {
             storage::save_solved(&game.challenge().name, moves);
         }
         address::set_fragment(Some(&fragment));
+        if let Some(round) = lab.modes().practice() {
+            address::set_state(&round.progress());
+        }
+    }
+
+    /// Returns the part of a link that holds the open challenge, if that is the user's own.
+    pub fn own_challenge(&self, lab: &Lab) -> Option<String> {
+        lab.modes().challenge().filter(|game| game.number().is_none())?;
+        LessonLink {
+            text: self.lesson.clone()?,
+            stop: None,
+        }
+        .to_fragment()
+        .ok()
     }
 
     /// Puts the lesson and its current step into the address, so that users can share it. If the lesson is

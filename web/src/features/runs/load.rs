@@ -8,7 +8,7 @@ use raft_lab::Lab;
 use raft_lab::format::with_capital;
 use raft_lab::history::loading::{Loading, OpenProgress, RecordingDetails};
 use raft_lab::modes::challenge;
-use raft_lessons::Verdict;
+use raft_lessons::{Challenge, Verdict};
 use raft_sim::{DifferenceCause, EventId, Recording, Run};
 
 /// A run is opened in steps of this many events. The browser can update the page between two steps.
@@ -92,7 +92,7 @@ impl Runs {
             let text = with_capital(&i18n::error_text(&difference));
             lab.offer(text + ".", offers);
         }
-        notify_if_solved(&recording, lab);
+        notify_if_solved(&recording, self.lesson.as_deref(), lab);
         if let Some(autoplay) = self.autoplay {
             lab.play(autoplay);
         }
@@ -133,12 +133,10 @@ impl Runs {
     }
 }
 
-/// Informs the user if an opened run solves a challenge.
-fn notify_if_solved(recording: &Recording, lab: &mut Lab) {
-    let Some((number, Verdict::Solved { moves, .. })) = challenge::judge_recording(recording) else {
-        return;
-    };
-    if let Some(challenge) = challenge::built_in(number) {
+/// Informs the user if an opened run solves a challenge: a built-in one, or the user's own `lesson`.
+fn notify_if_solved(recording: &Recording, lesson: Option<&str>, lab: &mut Lab) {
+    let own = lesson.and_then(|text| Challenge::parse(text).ok());
+    if let Some((challenge, Verdict::Solved { moves, .. })) = challenge::judge_recording(recording, own) {
         let title = challenge.title.plain(language());
         lab.notify(i18n::solves_challenge(&title, moves, challenge.par));
     }

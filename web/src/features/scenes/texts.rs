@@ -3,7 +3,7 @@
 use crate::i18n::Text;
 use raft_lab::say;
 use raft_lab::scenes::{LOST_MESSAGES_PER_TEN, SceneNodes};
-use raft_sim::letter;
+use raft_sim::node_name;
 
 pub const SCENES: Text = Text::new("Things to try", "Zum Ausprobieren");
 pub const THIS_CLUSTER: Text = Text::new("On this cluster", "Mit diesem Cluster");
@@ -18,7 +18,7 @@ pub const FAILED: Text = Text::new(
 pub fn watch(scene_nodes: &SceneNodes) -> String {
     match *scene_nodes {
         SceneNodes::StopLeader { leader } => {
-            let leader = letter(leader);
+            let leader = node_name(leader);
             say!(
                 "Watch who takes over when {leader} stops, and whether x stays 5.",
                 "Achte darauf, wer übernimmt, wenn {leader} stoppt, und ob x 5 bleibt."
@@ -29,28 +29,28 @@ pub fn watch(scene_nodes: &SceneNodes) -> String {
             "Achte darauf, welche Seite noch committen kann, wenn das Netz getrennt wird."
         ),
         SceneNodes::TwoLeaders { old, new, .. } => {
-            let [old, new] = [old, new].map(letter);
+            let [old, new] = [old, new].map(node_name);
             say!(
                 "Check-quorum is off, so {old} stays leader: watch {new} become a second one.",
                 "Check-Quorum ist aus, daher bleibt {old} Leader: Achte darauf, wie {new} der zweite wird."
             )
         }
         SceneNodes::SplitVote { candidates } => {
-            let [first, second] = candidates.map(letter);
+            let [first, second] = candidates.map(node_name);
             say!(
                 "Watch {first} and {second} ask for votes at the same time: each gets two of the three it needs.",
                 "{first} und {second} bitten gleichzeitig um Stimmen: Jeder bekommt nur zwei der drei nötigen."
             )
         }
         SceneNodes::UnevenLogs { leader, long, .. } => {
-            let [leader, long] = [leader, long].map(letter);
+            let [leader, long] = [leader, long].map(node_name);
             say!(
                 "Watch {leader} repair the other logs once the links are healed: entries that only {long} has are replaced.",
                 "Achte darauf, wie {leader} die anderen Logs angleicht, sobald alle wieder verbunden sind: Einträge, die nur {long} hat, werden ersetzt."
             )
         }
         SceneNodes::LoseMessages { leader } => {
-            let leader = letter(leader);
+            let leader = node_name(leader);
             say!(
                 "{LOST_MESSAGES_PER_TEN} of 10 messages are lost: watch {leader} resend them until a majority stores each entry.",
                 "{LOST_MESSAGES_PER_TEN} von 10 Nachrichten gehen verloren: Achte darauf, wie {leader} sie noch einmal sendet, bis eine Mehrheit jeden Eintrag speichert."

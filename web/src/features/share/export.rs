@@ -77,7 +77,7 @@ impl Export {
         match msg {
             Msg::Annotation(annotation) => return moments::update(annotation, lab),
             Msg::Copied(fragment, copied) => {
-                runs.linked = true;
+                runs.linked = fragment.contains("run=");
                 address::set_fragment(Some(&fragment));
                 if !copied {
                     return Request::Open(Overlay::Link(address::page() + "#" + &fragment)).into();
@@ -105,9 +105,9 @@ impl Export {
     }
 
     /// Runs a command that exports the run.
-    pub fn command(&mut self, command: Command, lab: &mut Lab, stage: &Stage, motion: Motion) {
+    pub fn command(&mut self, command: Command, lab: &mut Lab, runs: &Runs, stage: &Stage, motion: Motion) {
         match command {
-            Command::CopyLink => self.copy_link(lab),
+            Command::CopyLink => self.copy_link(lab, runs),
             Command::CopyEmbed => self.copy_embed(lab),
             Command::Save => self.save(lab),
             Command::SaveTest => self.save_test(lab),
@@ -132,8 +132,17 @@ impl Export {
         }
     }
 
-    fn copy_link(&self, lab: &mut Lab) {
-        let Some(fragment) = fragment(lab) else { return };
+    fn copy_link(&self, lab: &mut Lab, runs: &Runs) {
+        let round = lab.modes().practice().and_then(|_| lab.modes().lesson_address());
+        let Some(mut fragment) = round.or_else(|| fragment(lab)) else {
+            return;
+        };
+        if let Some(challenge) = runs.own_challenge(lab) {
+            fragment = fragment + "&" + &challenge;
+            if fragment.len() > Link::BYTES_MAX {
+                return lab.offer(i18n::link_too_long(Link::BYTES_MAX >> 10), &[Offer::Save]);
+            }
+        }
         let send = self.send.clone();
         spawn_local(async move {
             let copied = files::copy(address::page() + "#" + &fragment).await;

@@ -15,7 +15,7 @@ use raft_lab::conditions::rule::Rule;
 use raft_lab::modes::chapter::tour;
 use raft_lab::story::caption::Remedy;
 use raft_lessons::{Exercise, Guide, Prediction, Progress};
-use raft_sim::{Action, Cluster, letter};
+use raft_sim::{Action, Cluster, node_name};
 use yew::prelude::*;
 
 /// Buttons that the page adds to a chapter.
@@ -83,7 +83,7 @@ pub(crate) fn chapter_view(
                             onclick={onpress.reform(|_: MouseEvent| Press::Chapter(tour::FIGURE_7, 0))}>{ words::TO_FIGURE_7.now() }</button>
                 }
                 { for at.focus.loops.iter().map(|group| {
-                    let members: Vec<String> = group.members.iter().map(|node| letter(*node).to_string()).collect();
+                    let members: Vec<String> = group.members.iter().map(|node| node_name(*node).to_string()).collect();
                     html! { <p class="unseen">{ format!("{}: {}", group.text, members.join(", ")) }</p> }
                 }) }
             </div>

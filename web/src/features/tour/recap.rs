@@ -1,6 +1,7 @@
 //! The dialog that ends the tour: what it has shown, and where to go next.
 
 use crate::features::gallery::texts::GALLERY;
+use crate::features::practice::view as practice;
 use crate::features::rules::view as rules;
 use crate::features::tour::texts::{self, CHALLENGES, LAB};
 use crate::features::tour::view::Press;
@@ -32,6 +33,7 @@ pub fn recap(onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
         <Dialog name="recap" title={texts::RECAP_TITLE.now()} {onclose}>
             <ol class="recap-points">{ for texts::RECAP_POINTS.map(|point| html! { <li>{ point.now() }</li> }) }</ol>
             <h3>{ texts::RECAP_NEXT.now() }</h3>
+            { practice::invitation() }
             { rules::invitation() }
             <div class="recap-next">{ for NEXT_STEPS.map(card) }</div>
         </Dialog>

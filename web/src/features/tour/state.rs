@@ -1,6 +1,6 @@
 //! The tour and the challenges on the page: their buttons, addresses and keys.
 
-use crate::browser::{address, gallery, storage, window_height};
+use crate::browser::{self, address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
 use crate::features::layout::{Overlay, zoom};
 use crate::features::page::Page;
@@ -13,6 +13,7 @@ use crate::features::tour::chapters::chapters;
 use crate::features::tour::texts;
 use crate::features::tour::view as lesson;
 use crate::features::tour::view::{Press, Section};
+use crate::i18n;
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
 use raft_lab::Lab;
@@ -21,6 +22,7 @@ use raft_lab::command::Command;
 use raft_lab::modes::challenge::{self, CHALLENGES};
 use raft_lab::modes::chapter::OpenChapter;
 use raft_lab::modes::chapter::tour;
+use raft_lab::modes::practice::{Button, Kinds, Plan};
 use raft_lessons::{GLOSSARY, LessonAction, Progress};
 use yew::prelude::*;
 
@@ -215,6 +217,31 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             runs.after_new_run(lab);
             return Some(Request::CloseOverlay);
         }
+        Press::Practice(kinds) => {
+            let Some(seed) = browser::new_seed() else {
+                lab.show_error(i18n::NO_ENTROPY);
+                return None;
+            };
+            // Four digits are easy to write on a board.
+            return Some(begin_round(
+                Plan {
+                    seed: seed & 0xffff,
+                    kinds,
+                },
+                "",
+                lab,
+                runs,
+            ));
+        }
+        Press::Round(plan) => {
+            return Some(begin_round(
+                plan,
+                &address::state().unwrap_or_default(),
+                lab,
+                runs,
+            ));
+        }
+        Press::InRound(button) => lab.practise(button),
         Press::Recap => return Some(Request::Open(Overlay::Recap)),
         Press::CopySolution => return Some(Request::Command(Command::CopyLink)),
         Press::Challenges => return Some(Request::Open(Overlay::Challenges)),
@@ -236,6 +263,13 @@ fn begin_chapter(number: usize, stop: usize, lab: &mut Lab, runs: &mut Runs) -> 
         runs.after_new_run(lab);
     }
     Some(Request::RevealStage)
+}
+
+fn begin_round(plan: Plan, progress: &str, lab: &mut Lab, runs: &mut Runs) -> Request {
+    runs.before_new_run(lab);
+    lab.begin_practice(plan, progress);
+    runs.after_new_run(lab);
+    Request::RevealStage
 }
 
 fn chapter_number(lab: &Lab) -> Option<usize> {
@@ -263,8 +297,8 @@ fn after_chapter(lab: &Lab) -> Press {
     }
 }
 
-/// Returns the button that opens the address `tour`, `tour/CHAPTER/STOP`, `challenges`, `challenge/NAME` or
-/// `glossary/WORD`. Returns `None` for any other address.
+/// Returns the button that opens the address `tour`, `tour/CHAPTER/STOP`, `challenges`, `challenge/NAME`,
+/// `practice`, `practice/SEED` or `glossary/WORD`. Returns `None` for any other address.
 pub fn route(fragment: &str) -> Option<Press> {
     let mut parts = fragment.split('/');
     Some(match (parts.next()?, parts.next(), parts.next()) {
@@ -281,6 +315,8 @@ pub fn route(fragment: &str) -> Option<Press> {
             let word = word.map(|word| word.replace("%20", " "));
             Press::Glossary(word.as_deref().and_then(known).map(|known| known.name))
         }
+        ("practice", None, _) => Press::Practice(Kinds::ALL),
+        ("practice", ..) => Press::Round(Plan::from_address(fragment)?),
         ("challenges", None, _) => Press::Challenges,
         ("challenge", Some(name), None) => {
             let named =
@@ -296,6 +332,9 @@ pub fn route(fragment: &str) -> Option<Press> {
 pub fn key(key: &str, lab: &Lab) -> Option<Press> {
     match key {
         _ if !in_chapter(lab) => None,
+        "Enter" | "ArrowRight" | "PageDown" | " " if lab.modes().practice().is_some() => {
+            Some(Press::InRound(Button::Next))
+        }
         " " | "Enter" | "ArrowRight" | "PageDown" if !in_exercise(lab) => Some(Press::Continue),
         "ArrowLeft" | "PageUp" => Some(Press::Back),
         _ => None,
@@ -312,7 +351,7 @@ pub fn in_exercise(lab: &Lab) -> bool {
 /// Returns false in a chapter none of whose exercises needs the client's command field.
 pub fn has_form(lab: &Lab) -> bool {
     let Some(guide) = lab.modes().chapter().map(OpenChapter::guide) else {
-        return true;
+        return lab.modes().practice().is_none();
     };
     let exercises = guide
         .chapter()
@@ -334,14 +373,14 @@ pub const fn section(lab: &Lab, overlay: Option<&Overlay>) -> Section {
     match lab.modes() {
         modes if modes.card().is_some() => Section::Gallery,
         modes if modes.chapter().is_some() => Section::Tour,
-        modes if modes.challenge().is_some() => Section::Challenge,
+        modes if modes.challenge().is_some() || modes.practice().is_some() => Section::Challenge,
         _ => Section::Lab,
     }
 }
 
-/// Returns true if a chapter is open. The page then hides most of its other parts.
+/// Returns true if a chapter or a round of practice is open. The page then hides most of its other parts.
 pub const fn in_chapter(lab: &Lab) -> bool {
-    lab.modes().chapter().is_some()
+    lab.modes().chapter().is_some() || lab.modes().practice().is_some()
 }
 
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.

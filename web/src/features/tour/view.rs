@@ -3,6 +3,7 @@
 use crate::features::gallery::texts as gallery_texts;
 use crate::features::tour::texts as words;
 use crate::i18n::{Language, Text};
+use raft_lab::modes::practice::{Button, Kinds, Plan};
 use yew::prelude::*;
 
 /// A button of the tour, a challenge or the navigation, named after what it does.
@@ -34,6 +35,12 @@ pub enum Press {
     Chapters,
     /// Open the summary that ends the tour.
     Recap,
+    /// Start a round of practice with a new seed.
+    Practice(Kinds),
+    /// Open the round that the address names.
+    Round(Plan),
+    /// A button of the open round.
+    InRound(Button),
     /// Open the list of challenges.
     Challenges,
     /// Open the gallery: runs in which a part of Raft is switched off.

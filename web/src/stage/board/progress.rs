@@ -1,11 +1,13 @@
 //! Draws the leader's view under a follower's row: a square at `matchIndex`, a triangle at `nextIndex`.
 
+use crate::i18n::Text;
 use crate::stage::board::Geometry;
 use crate::stage::board::table::RowHeader;
 use crate::stage::layout::count_as_f64;
 use crate::stage::svg::{add, add_text, set};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, decimal};
+use raft_lab::modes::chapter::focus::Focus;
 use web_sys::Element;
 
 const SIGNS: [&str; 2] = ["m-4 -3.5h8v7h-8z", "m0 -4.5l5 8h-10z"];
@@ -15,6 +17,36 @@ const LABEL_GAP: f64 = 8.0;
 /// A label keeps this distance from the other sign, so that it is not read as that one's name.
 const CLEARANCE: f64 = 30.0;
 const FONT_SIZE: f64 = 11.0;
+
+/// Which of the two signs are drawn.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ProgressSigns {
+    #[default]
+    Both,
+    MatchIndex,
+    NextIndex,
+}
+
+impl ProgressSigns {
+    pub(super) const fn of(focus: &Focus) -> Self {
+        if !focus.match_indexes.is_empty() {
+            Self::MatchIndex
+        } else if focus.next_index && !focus.progress {
+            Self::NextIndex
+        } else {
+            Self::Both
+        }
+    }
+
+    /// The line below the board that names them.
+    pub(super) const fn key(self) -> Text {
+        match self {
+            Self::Both => texts::PROGRESS_KEY,
+            Self::MatchIndex => texts::MATCH_INDEX_KEY,
+            Self::NextIndex => texts::NEXT_INDEX_KEY,
+        }
+    }
+}
 
 /// A left and a right edge.
 type Span = (f64, f64);
@@ -69,7 +101,11 @@ fn marks((matched, next): (u64, u64), geometry: &Geometry) -> Vec<(&'static str,
         (0.0, 0.0)
     };
     let [match_text, next_text] = texts::progress(matched, next);
-    let has_match = !geometry.table.hides_match_index;
+    if geometry.table.progress_signs == ProgressSigns::MatchIndex {
+        let (_, square) = place(None, (column(matched), width(&match_text)), room);
+        return vec![(SIGNS[0], match_text, square)];
+    }
+    let has_match = geometry.table.progress_signs == ProgressSigns::Both;
     let (square, triangle) = place(
         has_match.then(|| (column(matched), width(&match_text))),
         (column(next), width(&next_text)),

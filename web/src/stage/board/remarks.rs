@@ -176,15 +176,7 @@ fn key(geometry: &Geometry) -> Option<String> {
         return Some(texts::LYING_DISK.into());
     }
     if progress::needs_key(geometry) {
-        let is_short = geometry.table.hides_match_index;
-        return Some(
-            if is_short {
-                texts::NEXT_INDEX_KEY
-            } else {
-                texts::PROGRESS_KEY
-            }
-            .into(),
-        );
+        return Some(geometry.table.progress_signs.key().into());
     }
     let mut cells = geometry.table.rows.iter().flat_map(|row| &row.cells);
     if cells.any(|cell| cell.kind != Kind::Term && cell.meaning == Some(Meaning::Retry)) {

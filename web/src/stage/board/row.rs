@@ -171,8 +171,8 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     for (name, value) in [("cx", x), ("cy", middle), ("r", radius)] {
         set_number(&disc, name, value);
     }
-    let size = (radius * 1.5).min(14.0);
-    let name = head.name.to_string();
+    let (name, share) = texts::badge(head.name);
+    let size = (radius * 1.5).min(14.0) * share;
     add_text(
         backdrop,
         "row-name",
@@ -180,7 +180,11 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
         size,
         &name,
     );
-    if let Some(label) = head.label.as_ref().filter(|_| grid.label > 0.0) {
+    if let Some(label) = head
+        .label
+        .as_ref()
+        .filter(|label| grid.label > 0.0 && **label != name)
+    {
         let size = (grid.font.min(band.height()), grid.label - 3.0);
         signs::add_fitted_text(
             backdrop,

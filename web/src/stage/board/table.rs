@@ -3,6 +3,7 @@
 use crate::i18n;
 use crate::stage::board::columns::{Column, ColumnWidth, Kind, Window};
 use crate::stage::board::events::{self, Comparison, KnownCopies};
+use crate::stage::board::progress::ProgressSigns;
 use crate::stage::board::{deciding, lag};
 use crate::stage::hues::HUE_COUNT;
 use crate::stage::scene::{Membership, Scene};
@@ -38,7 +39,7 @@ pub(crate) struct Table {
     pub(crate) disks: bool,
     /// The signs that a lesson has not named yet.
     pub(crate) hidden: Vec<Sign>,
-    pub(crate) hides_match_index: bool,
+    pub(crate) progress_signs: ProgressSigns,
     /// True if the cells show only their term.
     pub(crate) has_only_terms: bool,
     pub(crate) answers: Answers,
@@ -268,7 +269,10 @@ impl Table {
         };
         let row = |node: &NodeView| {
             let (mut head, mut cells) = (head(cluster, scene, node), Vec::new());
-            head.progress = progress(node.id);
+            let given = focus.match_indexes.iter().find(|(peer, _)| *peer == node.id);
+            head.progress = given
+                .map(|(_, matched)| (*matched, matched + 1))
+                .or_else(|| progress(node.id));
             if shows_lag(cluster, scene, focus, node.id) {
                 head.behind = best.and_then(|best| lag::entries_behind(cluster, node, best));
             }
@@ -302,7 +306,7 @@ impl Table {
             count: count.flatten().filter(|_| scene.followed.is_none()),
             disks,
             hidden: focus.hidden.clone(),
-            hides_match_index: focus.next_index && !focus.progress,
+            progress_signs: ProgressSigns::of(focus),
             has_only_terms: term_slots.is_some(),
             answers: scene.answers.clone(),
             followed: scene.followed,
@@ -491,7 +495,8 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
         node: node.id,
         name: node_name(node.id),
         label: (cluster.given())
-            .and_then(|table| table.nodes().find(|(id, _)| *id == node.id)?.1.label.clone()),
+            .and_then(|table| table.label(node.id))
+            .map(str::to_owned),
         island: island.unwrap_or(0),
         term: status.term.0,
         leads: status.role == Role::Leader && !stopped,

@@ -3,9 +3,11 @@
 use crate::stage::scene::{ClientMark, DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
 use raft_lab::Lab;
 use raft_lab::modes::card::OpenCard;
+use raft_lab::modes::practice::Round;
 use raft_lab::modes::real::AbsenceReason;
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
+use raft_lab::story::caption::has_other_quorum;
 use raft_lab::topology::islands::islands;
 use raft_lab::topology::membership::retired;
 use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, Record, Run, Violation};
@@ -45,6 +47,9 @@ impl Scene {
             .cloned()
             .unwrap_or_default();
         scene.followed = lab.modes().given.followed(lab.history());
+        if let Some(round) = lab.modes().practice() {
+            scene.show_practice(round);
+        }
         if !lab.is_in_lesson() && lab.cluster().given().is_none() {
             scene.repairs = lab.narration().repairs();
         }
@@ -60,6 +65,18 @@ impl Scene {
         scene
     }
 
+    /// Other messages and recent events would give the answer away.
+    fn show_practice(&mut self, round: &Round) {
+        (self.answers, self.followed) = (round.answers(), round.followed());
+        if round.is_at_question() {
+            self.fade = Micros::ZERO;
+            self.messages
+                .retain(|message| Some(message.name) == round.message());
+            // It is about to arrive, and would lie on its receiver.
+            self.messages.iter_mut().for_each(|message| message.along = 0.5);
+        }
+    }
+
     /// The scene of any run, at the speed of the lab.
     pub fn of_run(lab: &Lab, run: &Run, motion: Motion) -> Self {
         let (cluster, speed) = (run.cluster(), lab.speed());
@@ -67,6 +84,9 @@ impl Scene {
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
         scene.client = ClientMark::current(cluster);
         scene.retired = retired(run);
+        for island in &mut scene.islands {
+            island.has_other_quorum = has_other_quorum(cluster);
+        }
         scene.pace = match lab.playing() {
             false => Pace::Paused,
             true if speed.slower_than(UNCLICKABLE_SPEED_MIN) => Pace::Slow,

@@ -213,8 +213,8 @@ fn recording_of_a_solved_challenge_is_accepted_as_a_solution() {
     ));
     assert!(!lab.playing());
     assert!(matches!(
-        challenge::judge_recording(&lab.recording()),
-        Some((0, Verdict::Solved { .. }))
+        challenge::judge_recording(&lab.recording(), None),
+        Some((solved, Verdict::Solved { .. })) if Some(&solved) == challenge::built_in(0).as_ref()
     ));
 }
 

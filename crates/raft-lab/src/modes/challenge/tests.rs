@@ -64,7 +64,7 @@ fn every_challenge_is_won_with_seconds_between_the_moves() {
         run_until(&mut lab, is_solved);
         // The par of `split-vote` needs luck.
         let expected = challenge.par + u32::from(challenge.name == "split-vote");
-        let proof = judge_recording(&lab.recording());
+        let proof = judge_recording(&lab.recording(), None);
         assert!(
             matches!(proof, Some((_, Verdict::Solved { moves, .. })) if moves == expected),
             "{}: {proof:?}",

@@ -36,6 +36,8 @@ pub struct Focus {
     pub progress: bool,
     /// Show only `nextIndex`.
     pub next_index: bool,
+    /// Show only these values of `matchIndex`, which a reply is about to set.
+    pub match_indexes: Vec<(NodeId, u64)>,
     /// Show each node's latest value in its disc.
     pub values: bool,
     /// The signs that the lesson has not named yet.

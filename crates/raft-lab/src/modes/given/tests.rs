@@ -51,12 +51,12 @@ fn typing_takes_one_branch_and_keeps_the_earlier_run() {
 #[test]
 fn caption_gives_the_latest_answer() {
     for (text, question, says) in [
-        (FIGURE_7, Question::Winners, "B, D or E can win."),
+        (FIGURE_7, Question::Winners, "(a), (c) or (d) can win."),
         (FIGURE_7, Question::Safe, "Entries 1 to 9 are safe"),
         (FIGURE_8_C, Question::Safe, "Entry 1 is safe"),
         (TWO_ROUNDS, Question::Safe, "No entry is safe."),
         ("1\n1 stopped", Question::Winners, "Nobody can win."),
-        ("S1: 1\nS2: 1 1", Question::Winners, "Only B (S2) can win."),
+        ("S1: 1\nS2: 1 1", Question::Winners, "Only S2 can win."),
     ] {
         let mut lab = lab_with(text);
         lab.change(|parts, modes| modes.given.ask(parts, question));
@@ -67,8 +67,8 @@ fn caption_gives_the_latest_answer() {
 #[test]
 fn proof_stops_with_its_result_and_leads_back_to_the_answers() {
     for (text, proof, result) in [
-        (FIGURE_7, Proof::Election(NodeId(2)), "B has won"),
-        (FIGURE_7, Proof::Election(NodeId(3)), "C did not get"),
+        (FIGURE_7, Proof::Election(NodeId(2)), "(a) has won"),
+        (FIGURE_7, Proof::Election(NodeId(3)), "(b) did not get"),
         ("1", Proof::Election(NodeId(1)), "A has won"),
         (
             "1 term 1\n1 term 5\n1 term 5",
@@ -140,7 +140,7 @@ fn story_knows_the_nodes_that_never_started() {
     let mut lab = lab_with(FIGURE_7);
     lab.partition(&[NodeId(2), NodeId(3)], None);
     assert!(
-        lab.caption().why.contains("A, D, E, F and G"),
+        lab.caption().why.contains("L, (c), (d), (e) and (f)"),
         "{:?}",
         lab.caption()
     );
@@ -217,4 +217,39 @@ fn questions_are_restored_without_leaving_the_run() {
             (asked, Instant(1_000))
         );
     }
+}
+
+#[test]
+fn answer_says_what_it_assumes() {
+    let mut lab = lab_with("1 1\n1 1\n1\n1\n1");
+    lab.partition(&[NodeId(1), NodeId(2)], None);
+    lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
+    assert!(lab.notice().unwrap().text.contains("every link working"));
+
+    let table = Table::parse("1 1 term 1\n1 term 5\n1 term 5").unwrap();
+    let verdicts = given::candidates(&table)
+        .into_iter()
+        .map(|one| texts::verdict(&table, &one));
+    assert_eq!(
+        verdicts.take(2).collect::<Vec<_>>(),
+        [
+            "A can win, once it has learned of term 5.",
+            "B can win the next election."
+        ]
+    );
+}
+
+#[test]
+fn safe_entry_of_a_table_has_a_reason_and_is_not_called_uncommitted() {
+    let lab = lab_with(given::FIGURE_8_E);
+    let why = crate::story::why::Why::of(
+        lab.cluster(),
+        crate::story::why::Question::Entry(NodeId(1), Index(3)),
+    );
+    let text = format!("{why:?}");
+    assert!(
+        text.contains("D and E, without it, cannot win against the more up-to-date logs of A, B and C"),
+        "{text}"
+    );
+    assert!(!text.to_lowercase().contains("not committed"), "{text}");
 }

@@ -1,7 +1,7 @@
 //! The answers about a table of logs. A pair is a caption with its second line.
 
 use crate::i18n::Text;
-use crate::modes::given::Proof;
+use crate::modes::given::{Proof, lacking, rank};
 use crate::say;
 use crate::story::texts::names;
 use raft_sim::given::{Candidate, Row, Table};
@@ -17,23 +17,28 @@ pub(super) const STARTS_HERE_WHY: Text = Text::new(
     "Jede Zelle zeigt den Term eines Eintrags. Kein Knoten weiß, was committet ist.",
 );
 
+pub(super) const ABOUT_THE_TABLE: Text = Text::new(
+    "The answer is about the table, with every link working. What you did since stays as a branch.",
+    "Die Antwort gilt für die Tabelle, mit heilen Verbindungen. Was du seither getan hast, bleibt als Zweig.",
+);
+pub(super) const PROOF_FAILED: Text = Text::new(
+    "The run that shows this could not be played. That is a fault of Raftarium: please report it with this address.",
+    "Der Lauf, der das zeigt, ließ sich nicht abspielen. Das ist ein Fehler von Raftarium: Bitte melde ihn mit dieser Adresse.",
+);
+pub(crate) const COMMITS_ARE_UNKNOWN: Text = Text::new(
+    "A table of logs does not tell who knows of a commit.",
+    "Eine Tabelle von Logs sagt nicht, wer von einem Commit weiß.",
+);
+
 fn row(table: &Table, node: NodeId) -> Option<&Row> {
     table
         .nodes()
         .find_map(|(other, row)| (other == node).then_some(row))
 }
 
-/// The letter of a node, with the user's label for it.
-fn name(table: &Table, node: NodeId) -> String {
-    match row(table, node).and_then(|row| row.label.as_ref()) {
-        Some(label) => format!("{} ({})", node_name(node), label.trim_matches(['(', ')'])),
-        None => node_name(node).to_string(),
-    }
-}
-
-pub(super) fn winners(table: &Table, candidates: &[Candidate], needed: u32) -> (String, String) {
+pub(super) fn winners(candidates: &[Candidate], needed: u32) -> (String, String) {
     let winners = candidates.iter().filter(|one| one.can_win);
-    let mut winners: Vec<_> = winners.map(|one| name(table, one.node)).collect();
+    let mut winners: Vec<_> = winners.map(|one| node_name(one.node).to_string()).collect();
     let Some(last) = winners.pop() else {
         return (
             say!("Nobody can win.", "Niemand kann gewinnen."),
@@ -87,8 +92,23 @@ pub fn votes(candidate: &Candidate) -> String {
 }
 
 pub fn verdict(table: &Table, candidate: &Candidate) -> String {
-    let node = name(table, candidate.node);
-    if candidate.can_win {
+    let node = node_name(candidate.node);
+    let highest = table
+        .rows()
+        .iter()
+        .flat_map(|row| row.terms.last().into_iter().chain(&row.term))
+        .max();
+    let is_behind = |highest: &&Term| {
+        row(table, candidate.node)
+            .and_then(|row| row.term)
+            .is_some_and(|own| own < **highest)
+    };
+    if let Some(term) = highest.filter(is_behind).filter(|_| candidate.can_win) {
+        say!(
+            "{node} can win, once it has learned of term {term}.",
+            "{node} kann gewinnen, sobald er von Term {term} erfahren hat."
+        )
+    } else if candidate.can_win {
         say!(
             "{node} can win the next election.",
             "{node} kann die nächste Wahl gewinnen."
@@ -119,11 +139,37 @@ pub(super) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
         Text::new("There is no entry to lose.", "Kein Eintrag kann verloren gehen.")
     } else {
         Text::new(
-            "Choose an entry that is not safe to watch it get lost.",
-            "Wähle einen unsicheren Eintrag, um zu sehen, wie er verloren geht.",
+            "Choose an entry to see why it is safe, or how it gets lost.",
+            "Wähle einen Eintrag, um zu sehen, warum er sicher ist oder wie er verloren geht.",
         )
     };
     (says, why.into())
+}
+
+/// Says why no node without this safe entry can win.
+pub(crate) fn why_safe(table: &Table, entry: LogId) -> String {
+    let (index, lacking) = (entry.index, lacking(table, entry));
+    let Some(best) = lacking
+        .iter()
+        .filter_map(|node| row(table, *node))
+        .map(rank)
+        .max()
+    else {
+        return say!(
+            "Entry {index} is safe: every node has it.",
+            "Eintrag {index} ist sicher: Jeder Knoten hat ihn."
+        );
+    };
+    let refusing: Vec<_> = table
+        .nodes()
+        .filter(|(_, row)| rank(row) > best)
+        .map(|(node, _)| node)
+        .collect();
+    let (lacking, refusing) = (names(&lacking), names(&refusing));
+    say!(
+        "Entry {index} is safe: {lacking}, without it, cannot win against the more up-to-date logs of {refusing}.",
+        "Eintrag {index} ist sicher: Wem er fehlt ({lacking}), der kann gegen die aktuelleren Logs von {refusing} nicht gewinnen."
+    )
 }
 
 pub(super) fn branch_name(proof: Proof) -> String {
@@ -163,8 +209,8 @@ pub(super) fn leader_fails() -> (String, String) {
     )
 }
 
-pub(super) fn has_won(table: &Table, node: NodeId) -> (String, String) {
-    let node = name(table, node);
+pub(super) fn has_won(node: NodeId) -> (String, String) {
+    let node = node_name(node);
     (
         say!(
             "{node} has won, and every running node has its log.",
@@ -177,8 +223,8 @@ pub(super) fn has_won(table: &Table, node: NodeId) -> (String, String) {
     )
 }
 
-pub(super) fn has_lost(table: &Table, candidate: &Candidate) -> (String, String) {
-    let node = name(table, candidate.node);
+pub(super) fn has_lost(candidate: &Candidate) -> (String, String) {
+    let node = node_name(candidate.node);
     (
         say!(
             "{node} did not get a majority.",
@@ -189,7 +235,7 @@ pub(super) fn has_lost(table: &Table, candidate: &Candidate) -> (String, String)
 }
 
 pub(super) fn is_lost(table: &Table, LogId { term, index }: LogId, leader: NodeId) -> (String, String) {
-    let leader = name(table, leader);
+    let leader = node_name(leader);
     let returned = if table.rows().iter().any(|row| row.is_stopped) {
         say!(
             "Every stopped node has returned. ",

@@ -23,7 +23,7 @@ fn check_run(table: &Table, run: &Run) {
 pub(super) fn check_elections(table: &Table) {
     for candidate in given::candidates(table) {
         let (node, context) = (candidate.node, format!("{candidate:?} in\n{table}"));
-        let run = given::play_election(table, node).expect(&context);
+        let run = given::prove_election(table, node).expect(&context);
         let cluster = run.cluster();
         assert_eq!(cluster.leader(), candidate.can_win.then_some(node), "{context}");
         let mut repaired = terms(&table.rows()[node.0 as usize - 1]);
@@ -47,9 +47,10 @@ pub(super) fn check_losses(table: &Table, stride: usize) -> usize {
                 continue;
             }
             seen.push(entry);
-            let proof = given::play_loss(table, node, index);
-            assert_eq!(proof.is_none(), table.is_safe(entry), "{entry:?} in\n{table}");
-            let Some(run) = proof else { continue };
+            let proof = given::prove_loss(table, node, index);
+            let expected = table.is_safe(entry).then_some(given::NoProof::Safe);
+            assert_eq!(proof.as_ref().err().copied(), expected, "{entry:?} in\n{table}");
+            let Ok(run) = proof else { continue };
             let mut left = table
                 .nodes()
                 .filter_map(|(node, _)| run.cluster().entry(node, index));
@@ -100,7 +101,7 @@ fn leader_in_a_proof_sends_its_last_given_entry_without_its_own() {
 #[test]
 fn opened_proof_begins_at_its_table_and_rewinds_no_further() {
     let table = table(given::FIGURE_7);
-    let json = given::play_election(&table, raft_sim::NodeId(2))
+    let json = given::prove_election(&table, raft_sim::NodeId(2))
         .unwrap()
         .recording()
         .to_json();

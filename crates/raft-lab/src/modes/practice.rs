@@ -1,0 +1,295 @@
+//! Practice: a round of questions in which the visitor applies the rules. The real core marks each answer.
+
+mod mistakes;
+mod plan;
+mod question;
+mod situation;
+#[cfg(test)]
+mod tests;
+pub mod texts;
+
+pub use plan::{Kind, Kinds, Plan};
+use question::Question;
+
+use crate::history::History;
+use crate::modes::chapter::focus::{Focus, Note};
+use crate::modes::given::{Answers, Proof};
+use crate::modes::{Mode, play_paced};
+use crate::parts::Parts;
+use crate::playback::Frame;
+use crate::playback::clock::Speed;
+use crate::playback::pace::NoScript;
+use crate::story::caption::Caption;
+use raft_lessons::Sign;
+use raft_sim::edits::Name;
+use raft_sim::{Action, Cluster, Instant, LogId, MessageId, Micros, Run, given};
+
+/// The time after a decision in which its reply travels, and has its effect.
+const AFTERMATH: Micros = Micros::from_millis(30);
+/// A run is watched in about this wall time, if its slowness is within [`SLOWNESS`].
+const WATCH_MICROS: u64 = 12_000_000;
+const SLOWNESS: [u64; 2] = [20, 140];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Button {
+    /// Gives this answer. If the answer is a set, adds or removes this member.
+    Choose(u64),
+    /// Gives the chosen set as the answer, or goes to the next question.
+    Next,
+    Watch,
+}
+
+/// An open round.
+#[derive(Debug)]
+pub struct Round {
+    plan: Plan,
+    /// Whether each answer so far was right.
+    marks: Vec<bool>,
+    question: Question,
+    /// One bit for each chosen member, if the answer is a set.
+    chosen: u64,
+    answer: Option<u64>,
+    watched: Option<Watched>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Watched {
+    proof: Option<Proof>,
+    end: Instant,
+}
+
+/// What the page shows of a round.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RoundView {
+    pub kind: Kind,
+    /// From 0. At the end of the round, this is the number of its questions.
+    pub number: usize,
+    pub marks: Vec<bool>,
+    pub asks: String,
+    pub facts: String,
+    pub options: Vec<Choice>,
+    pub feedback: Option<texts::Feedback>,
+    pub can_watch: bool,
+    pub is_watching: bool,
+    /// The kinds of question with a wrong answer.
+    pub missed: Kinds,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Choice {
+    pub value: u64,
+    pub label: String,
+    pub is_chosen: bool,
+    /// `None` until the question is answered.
+    pub is_right: Option<bool>,
+}
+
+impl Round {
+    pub(crate) fn begin(parts: &mut Parts, plan: Plan, progress: &str) -> Self {
+        let (marks, answer) = progress.split_once('/').unwrap_or_default();
+        let marks: Vec<_> = marks
+            .bytes()
+            .take(Plan::QUESTIONS)
+            .map(|mark| mark == b'+')
+            .collect();
+        let answer = answer.parse().ok().filter(|_| !marks.is_empty());
+        let number = marks.len() - usize::from(answer.is_some());
+        let round = Self {
+            plan,
+            marks,
+            question: plan.question(number.min(Plan::QUESTIONS - 1)),
+            chosen: answer.unwrap_or(0),
+            answer,
+            watched: None,
+        };
+        round.show_question(parts);
+        round
+    }
+
+    pub(super) fn address(&self) -> String {
+        self.plan.address()
+    }
+
+    /// Returns the marks, and the answer in sight: `++-/3`.
+    pub fn progress(&self) -> String {
+        let marks: String = self
+            .marks
+            .iter()
+            .map(|is_right| if *is_right { '+' } else { '-' })
+            .collect();
+        format!(
+            "{marks}/{}",
+            self.answer.map(|answer| answer.to_string()).unwrap_or_default()
+        )
+    }
+
+    fn number(&self) -> usize {
+        self.marks.len() - usize::from(self.answer.is_some())
+    }
+
+    fn show_question(&self, parts: &mut Parts) {
+        parts.start_lesson(self.question.run.clone(), texts::PRACTICE.now());
+        parts.playback.play(false);
+        parts.narration.dismiss();
+    }
+
+    pub(crate) fn press(&mut self, parts: &mut Parts, button: Button) {
+        let is_set = self.question.kind.asks_for_set();
+        match (button, self.answer) {
+            _ if self.number() == Plan::QUESTIONS => {}
+            (Button::Choose(option), None) if self.question.options.contains(&option) => match is_set {
+                true => self.chosen ^= option,
+                false => self.give(option),
+            },
+            (Button::Next, None) if is_set => self.give(self.chosen),
+            (Button::Next, Some(_)) => {
+                (self.chosen, self.answer, self.watched) = (0, None, None);
+                if self.number() < Plan::QUESTIONS {
+                    self.question = self.plan.question(self.number());
+                }
+                self.show_question(parts);
+            }
+            (Button::Watch, Some(answer)) => {
+                match (self.question.delivery.as_ref(), self.question.proof(answer)) {
+                    (Some(delivery), _) => {
+                        let (mut run, message) = (self.question.run.clone(), delivery.message);
+                        run.seek(message.sent);
+                        self.watch(parts, run, None, message.arrives.plus(AFTERMATH));
+                    }
+                    (None, Some(proof)) => self.prove(parts, proof),
+                    (None, None) => {}
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn give(&mut self, answer: u64) {
+        (self.chosen, self.answer) = (answer, Some(answer));
+        self.marks.push(answer == self.question.right);
+    }
+
+    pub(super) fn prove(&mut self, parts: &mut Parts, proof: Proof) {
+        if let Some(run) = proof.play(&self.question.table, parts) {
+            let end = run.end();
+            self.watch(parts, run, Some(proof), end);
+        }
+    }
+
+    fn watch(&mut self, parts: &mut Parts, run: Run, proof: Option<Proof>, end: Instant) {
+        let span = end.since(raft_sim::Observed::now(run.cluster())).0.max(1);
+        let slowness = u32::try_from((WATCH_MICROS / span).clamp(SLOWNESS[0], SLOWNESS[1])).unwrap_or(1);
+        parts.start_lesson(run, texts::PRACTICE.now());
+        parts.playback.set_speed(Speed::new(1, slowness));
+        parts.playback.play(true);
+        self.watched = Some(Watched { proof, end });
+    }
+
+    /// Returns `true` while the stage shows the question, and not a run.
+    pub const fn is_at_question(&self) -> bool {
+        self.watched.is_none()
+    }
+
+    /// Returns the one message that the stage shows with the question.
+    pub fn message(&self) -> Option<MessageId> {
+        Some(self.question.delivery.as_ref()?.message.name)
+    }
+
+    /// Returns what the board shows once an examiner's question is answered.
+    pub fn answers(&self) -> Answers {
+        let (question, is_shown) = (&self.question, self.answer.is_some() && self.is_at_question());
+        Answers {
+            candidates: (is_shown && question.kind == Kind::Winners).then(|| question.candidates.clone()),
+            safe: (is_shown && question.kind == Kind::Safe)
+                .then(|| given::safe_terms(&question.table).to_vec()),
+        }
+    }
+
+    /// Returns the entry whose loss is being watched.
+    pub fn followed(&self) -> Option<LogId> {
+        self.watched?.proof?.entry(&self.question.table)
+    }
+
+    pub fn view(&self) -> RoundView {
+        let question = &self.question;
+        let has = |answer: u64, option: u64| {
+            if question.kind.asks_for_set() {
+                answer & option != 0
+            } else {
+                answer == option
+            }
+        };
+        let choice = |&value: &u64| Choice {
+            value,
+            label: texts::option(question, value),
+            is_chosen: (question.kind.asks_for_set() || self.answer.is_some()) && has(self.chosen, value),
+            is_right: self.answer.map(|_| has(question.right, value)),
+        };
+        let missed = self.marks.iter().enumerate().filter(|(_, is_right)| !**is_right);
+        let (asks, facts) = texts::question(question);
+        RoundView {
+            kind: question.kind,
+            number: self.number(),
+            marks: self.marks.clone(),
+            asks,
+            facts,
+            options: question.options.iter().map(choice).collect(),
+            feedback: self.answer.map(|answer| texts::feedback(question, answer)),
+            can_watch: (self.answer)
+                .is_some_and(|answer| question.delivery.is_some() || question.proof(answer).is_some()),
+            is_watching: !self.is_at_question(),
+            missed: missed.fold(Kinds::NONE, |kinds, (number, _)| {
+                kinds.with(self.plan.kind(number))
+            }),
+        }
+    }
+}
+
+impl Mode for Round {
+    fn refusal(&self, _: &Run, _: &Action) -> Option<String> {
+        Some(texts::WATCH_ONLY.into())
+    }
+
+    fn after_jump(&mut self, parts: &mut Parts) {
+        if self.is_at_question() {
+            self.show_question(parts);
+        }
+    }
+
+    fn play(&mut self, parts: &mut Parts, frame: Frame) {
+        match self.watched.filter(|watched| parts.history.now() < watched.end) {
+            Some(watched) => play_paced(parts, &mut NoScript, frame, Some(watched.end)),
+            None => parts.playback.play(false),
+        }
+    }
+
+    fn caption(&self, history: &History, story: Caption) -> Caption {
+        let result = |Watched { proof, end }| proof?.caption(&self.question.table, history.cluster(), end);
+        self.watched.and_then(result).unwrap_or(story)
+    }
+
+    fn focus(&self, _: &Cluster) -> Focus {
+        let (question, mut focus) = (&self.question, Focus::default());
+        focus.hidden = vec![Sign::Client, Sign::Timers, Sign::Heartbeats, Sign::State];
+        if !self.is_at_question() {
+            focus.shows_every_check = question.kind != Kind::Commit;
+            focus.progress = question.kind == Kind::Commit;
+            return focus;
+        }
+        focus.hidden.extend([Sign::Counts, Sign::Comparisons]);
+        focus.match_indexes.clone_from(&question.match_indexes);
+        if let Some(delivery) = question
+            .delivery
+            .as_ref()
+            .filter(|_| matches!(question.kind, Kind::Accept | Kind::Delete))
+        {
+            focus.notes.push(Note {
+                text: Name::PrevLogIndex.text().to_owned(),
+                nodes: vec![delivery.from],
+                index: Some(delivery.number(Name::PrevLogIndex)),
+                is_loss: false,
+            });
+        }
+        focus
+    }
+}

@@ -1,0 +1,134 @@
+//! The questions of a round follow from its seed, so that a class can share one.
+
+use super::Question;
+use super::mistakes::Mistake;
+use raft_sim::raft::random::mix;
+use raft_sim::sort_few;
+
+/// In this many questions of a round, a common wrong rule gives another answer than the right one.
+const TRAPS: usize = 7;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Vote,
+    Accept,
+    Delete,
+    Commit,
+    Winners,
+    Safe,
+}
+
+impl Kind {
+    pub const ALL: [Self; 6] = [
+        Self::Vote,
+        Self::Accept,
+        Self::Delete,
+        Self::Commit,
+        Self::Winners,
+        Self::Safe,
+    ];
+
+    /// Its name in an address.
+    pub const fn name(self) -> &'static str {
+        ["vote", "accept", "delete", "commit", "winners", "safe"][self as usize]
+    }
+
+    /// Returns `true` if an answer has one bit for each chosen node or entry.
+    pub const fn asks_for_set(self) -> bool {
+        matches!(self, Self::Delete | Self::Winners)
+    }
+}
+
+/// A set of kinds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Kinds(u8);
+
+impl Kinds {
+    pub const NONE: Self = Self(0);
+    pub const ALL: Self = Self((1 << Kind::ALL.len()) - 1);
+
+    pub(super) const fn with(self, kind: Kind) -> Self {
+        Self(self.0 | 1 << kind as u8)
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = Kind> {
+        Kind::ALL.into_iter().filter(move |kind| self.with(*kind) == self)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Plan {
+    pub seed: u64,
+    pub kinds: Kinds,
+}
+
+impl Plan {
+    pub const QUESTIONS: usize = 10;
+
+    /// Reads `practice/SEED`, or `practice/SEED/vote,commit`.
+    pub fn from_address(fragment: &str) -> Option<Self> {
+        let rest = fragment.strip_prefix("practice/")?;
+        let (seed, names) = rest.split_once('/').unwrap_or((rest, ""));
+        let mut kinds = if names.is_empty() { Kinds::ALL } else { Kinds::NONE };
+        for name in names.split_terminator(',') {
+            kinds = kinds.with(Kind::ALL.into_iter().find(|kind| kind.name() == name)?);
+        }
+        Some(Self {
+            seed: u64::from_str_radix(seed, 16).ok()?,
+            kinds,
+        })
+    }
+
+    pub(super) fn address(self) -> String {
+        let names: Vec<_> = self.kinds.iter().map(Kind::name).collect();
+        match self.kinds {
+            Kinds::ALL => format!("practice/{:x}", self.seed),
+            _ => format!("practice/{:x}/{}", self.seed, names.join(",")),
+        }
+    }
+
+    /// A round with all kinds goes from the voter to the examiner, and then once more.
+    pub(super) fn kind(self, number: usize) -> Kind {
+        use Kind::{Accept, Commit, Delete, Safe, Vote, Winners};
+        let kinds = match self.kinds {
+            Kinds::ALL | Kinds::NONE => vec![
+                Vote, Accept, Commit, Winners, Delete, Safe, Vote, Accept, Commit, Safe,
+            ],
+            some => some.iter().collect(),
+        };
+        kinds[number % kinds.len()]
+    }
+
+    pub(super) fn question(self, number: usize) -> Question {
+        let mut rng = Rng(self.seed);
+        let mut order: Vec<_> = (0..Self::QUESTIONS).map(|number| (rng.next(), number)).collect();
+        let (own_seed, kind) = (order[number].0, self.kind(number));
+        sort_few(&mut order, |(key, _)| *key);
+        let mut rng = Rng(own_seed);
+        let is_trap = order[..TRAPS].iter().any(|(_, trap)| *trap == number);
+        let trap = is_trap.then(|| rng.pick(Mistake::of(kind)));
+        Question::draw(kind, trap, &mut rng)
+    }
+}
+
+/// Its numbers are the same on every machine.
+pub(super) struct Rng(u64);
+
+impl Rng {
+    pub(super) fn next(&mut self) -> u64 {
+        self.0 = mix(self.0, 1);
+        self.0
+    }
+
+    pub(super) fn below(&mut self, end: u32) -> u32 {
+        u32::try_from(self.next() % u64::from(end)).unwrap_or(0)
+    }
+
+    pub(super) fn one_in(&mut self, times: u32) -> bool {
+        self.below(times) == 0
+    }
+
+    pub(super) fn pick<T: Copy>(&mut self, all: &[T]) -> T {
+        all[self.below(u32::try_from(all.len()).unwrap_or(1)) as usize]
+    }
+}

@@ -1,0 +1,4 @@
+//! Practice: the question below the stage.
+
+mod texts;
+pub mod view;

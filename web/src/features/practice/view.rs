@@ -1,0 +1,137 @@
+//! The question, its answers and the feedback. Each has a fixed place, so that no button moves under the pointer.
+
+use crate::features::practice::texts;
+use crate::features::tour::texts::CHALLENGES;
+use crate::features::tour::view::{Press, button};
+use crate::ui::widgets::focus;
+use raft_lab::modes::practice::texts::{PRACTICE, SUMMARY};
+use raft_lab::modes::practice::{Button, Choice, Kind, Kinds, Plan, RoundView};
+use raft_lab::story::caption::Caption;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// The link that leads here from the challenges and from the end of the tour.
+pub fn invitation() -> Html {
+    html! {
+        <a class="invitation-card" data-command="practice" href="#practice"><b>{ PRACTICE.now() }</b><span class="quiet">{ SUMMARY.now() }</span></a>
+    }
+}
+
+pub fn view(round: &RoundView, caption: &Caption, onpress: &Callback<Press>) -> Html {
+    let story = round.is_watching.then(|| caption.says.clone());
+    html! { <Panel round={round.clone()} {story} onpress={onpress.clone()} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct PanelProps {
+    round: RoundView,
+    /// The caption of the run that is being watched.
+    story: Option<String>,
+    onpress: Callback<Press>,
+}
+
+#[component]
+fn Panel(
+    PanelProps {
+        round,
+        story,
+        onpress,
+    }: &PanelProps,
+) -> Html {
+    let panel = use_node_ref();
+    // The button that had the focus is disabled now.
+    use_effect_with(
+        (round.number, round.feedback.is_some(), panel.clone()),
+        |(_, is_answered, panel)| {
+            let selector = if *is_answered { ".strong" } else { ".practice-asks" };
+            if let Some(target) = panel
+                .cast::<Element>()
+                .and_then(|panel| panel.query_selector(selector).ok()?)
+            {
+                focus(&target);
+            }
+        },
+    );
+    let is_over = round.number == Plan::QUESTIONS;
+    let (asks, facts) = if is_over {
+        texts::result(&round.marks, round.missed)
+    } else {
+        (round.asks.clone(), round.facts.clone())
+    };
+    let mark = |is_right: &bool| html! { <i data-right={is_right.to_string()}>{ if *is_right { "\u{2713}" } else { "\u{2717}" } }</i> };
+    html! {
+        <div class="course practice" ref={panel} data-practice={if is_over { "end" } else { round.kind.name() }}>
+            <div class="practice-asks" tabindex="-1" id="practice-asks">
+                <p class="course-caption" data-caption="">{ asks }</p>
+                <p data-facts="">{ facts }</p>
+            </div>
+            if is_over {
+                <p class="practice-options" aria-hidden="true">{ for round.marks.iter().map(mark) }</p>
+            } else {
+                <div class="practice-options" role="group" aria-labelledby="practice-asks">
+                    { for round.options.iter().map(|choice| option(choice, onpress)) }
+                </div>
+            }
+            <div class="practice-feedback" role="status">
+                if let Some(feedback) = &round.feedback {
+                    <p data-mark={feedback.is_right.to_string()}>
+                        <b>{ if feedback.is_right { texts::RIGHT } else { texts::WRONG }.now() }</b>{ " " }{ &feedback.says }
+                    </p>
+                    if let Some(story) = story { <p class="quiet" aria-hidden="true">{ story }</p> } else { <code>{ &feedback.detail }</code> }
+                }
+            </div>
+            <div class="course-buttons">{ if is_over { end_buttons(round.missed, onpress) } else { buttons(round, onpress) } }</div>
+        </div>
+    }
+}
+
+fn option(choice: &Choice, onpress: &Callback<Press>) -> Html {
+    let value = choice.value;
+    html! {
+        <button type="button" class="button" data-command="practice-answer" aria-pressed={choice.is_chosen.to_string()}
+                data-right={choice.is_right.map(|is_right| is_right.to_string())} disabled={choice.is_right.is_some()}
+                onclick={onpress.reform(move |_: MouseEvent| Press::InRound(Button::Choose(value)))}>
+            { &choice.label }if choice.is_right == Some(true) { <span class="unseen">{ texts::IS_RIGHT.now() }</span> }
+        </button>
+    }
+}
+
+fn buttons(round: &RoundView, onpress: &Callback<Press>) -> Html {
+    let is_open = round.feedback.is_none();
+    let has_chosen = round.options.iter().any(|choice| choice.is_chosen);
+    let (label, disabled) = match round.kind {
+        Kind::Delete if is_open && !has_chosen => (texts::NONE, false),
+        kind if is_open && kind.asks_for_set() => (texts::CHECK, !has_chosen),
+        _ => (texts::NEXT, is_open),
+    };
+    html! {
+        <>
+            <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::InRound(Button::Watch), onpress) } }</span>
+            <button type="button" class="button strong" data-command="practice-next" {disabled}
+                    onclick={onpress.reform(|_: MouseEvent| Press::InRound(Button::Next))}>{ label.now() }</button>
+            <span class="quiet">{ texts::position(round.number) }</span>
+        </>
+    }
+}
+
+fn end_buttons(missed: Kinds, onpress: &Callback<Press>) -> Html {
+    let new = |class| {
+        button(
+            "practice-new",
+            texts::NEW_ROUND,
+            class,
+            Press::Practice(Kinds::ALL),
+            onpress,
+        )
+    };
+    html! {
+        <>
+            if missed == Kinds::NONE {
+                <span />{ new("strong") }
+            } else {
+                { new("") }{ button("practice-more", texts::MORE, "strong", Press::Practice(missed), onpress) }
+            }
+            { button("course-challenges", CHALLENGES, "quiet-button", Press::Challenges, onpress) }
+        </>
+    }
+}
