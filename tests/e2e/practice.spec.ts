@@ -60,6 +60,5 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
   await lab.command("practice-next").press("Enter");
   await expect(panel(page)).toContainText("2 of 10");
   await lab.command("share").click();
-  await lab.command("copy-link").click();
   await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(address);
 });

@@ -99,7 +99,7 @@ impl App {
             | Command::SaveClip => {
                 self.sharing
                     .export
-                    .command(command, lab, &self.runs, stage, self.preferences.motion)
+                    .command(command, lab, &self.runs, stage, self.preferences.motion);
             }
             Command::KeepMoment => return moments::update(Annotation::KeepMoment, lab),
             Command::SaveMetrics => return metrics::download(lab).into(),
@@ -116,6 +116,10 @@ impl App {
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),
             Command::RecentRuns => return open(Overlay::Recent),
+            // Of a round of practice, only its address can be shared.
+            Command::Share if lab.modes().practice().is_some() => {
+                return Request::Command(Command::CopyLink).into();
+            }
             Command::Share => return open(Overlay::Share),
             Command::Find => return open(Overlay::Find),
             Command::Keys => return open(Overlay::Keys),

@@ -68,7 +68,7 @@ pub(crate) fn groups(
         groups.push(joined.concat());
     }
     groups.iter_mut().for_each(|group| group.sort_unstable());
-    groups.sort_unstable();
+    raft_sim::sort_few(&mut groups, |group| group.first().copied());
     groups
 }
 

@@ -89,13 +89,12 @@ impl Finding {
     pub fn of(recording: &Recording) -> Option<Self> {
         let (cluster, judge) = replayed(recording)?;
         let departures = [judge.first_departure?, judge.last_departure?];
-        let (harm, at) = match judge.harm.clone() {
-            Some(harm) => (harm, cluster.now()),
-            None => {
-                let since = judge.progress_at;
-                is_stuck(recording, &cluster, judge).then_some(())?;
-                (Harm::Stuck { since }, stuck_shown_until(&cluster, since))
-            }
+        let (harm, at) = if let Some(harm) = judge.harm.clone() {
+            (harm, cluster.now())
+        } else {
+            let since = judge.progress_at;
+            is_stuck(recording, &cluster, judge).then_some(())?;
+            (Harm::Stuck { since }, stuck_shown_until(&cluster, since))
         };
         let event = cluster.journal().iter().rfind(|record| record.at <= at)?.id;
         Some(Self {

@@ -154,8 +154,14 @@ impl Trial {
         let (now, departure) = (self.cluster.now(), self.judge.last_departure);
         let done = match &step {
             _ if self.is_over() => None,
-            Step::Sleep(span) => Some(self.play(now.plus(*span), None)),
-            Step::Await(trigger) => Some(self.play(now.plus(WAIT_MAX), Some(*trigger))),
+            Step::Sleep(span) => {
+                self.play(now.plus(*span), None);
+                Some(())
+            }
+            Step::Await(trigger) => {
+                self.play(now.plus(WAIT_MAX), Some(*trigger));
+                Some(())
+            }
             Step::Act(action) => self.act(action.clone()),
             Step::Write(node) => self.write(*node),
             Step::Disturb(from, to, disturbance) => self.disturb(*from, *to, *disturbance),

@@ -32,6 +32,8 @@ pub(super) enum Problem {
     NumbersOrTerms,
     NumberOrLog,
     OtherShape,
+    OtherColumn,
+    Columns,
     Digits(u64),
     UnknownState(String),
     Groups,
@@ -100,13 +102,13 @@ impl Problem {
             ),
             Self::UnclearLabel => tr!(
                 language,
-                "put a colon between the label and the terms, or delete the line",
-                "Setze einen Doppelpunkt zwischen Name und Terms, oder lösche die Zeile"
+                "delete this line, or if it is a log, put a colon between the label and the terms",
+                "Lösche diese Zeile, oder setze, falls sie ein Log ist, einen Doppelpunkt zwischen Name und Terms"
             ),
             Self::Indexes => tr!(
                 language,
-                "indexes must count up, as in 1, 2, 3",
-                "Die Indizes müssen aufwärts zählen, etwa 1, 2, 3"
+                "indexes must count up, and there is no index 0",
+                "Die Indizes müssen aufwärts zählen, und es gibt keinen Index 0"
             ),
             Self::IndexesOrLog => tr!(
                 language,
@@ -132,6 +134,16 @@ impl Problem {
                 language,
                 "this line does not begin like the others, so delete it, or label it as they are",
                 "Diese Zeile beginnt anders als die übrigen, also lösche sie oder benenne sie wie diese"
+            ),
+            Self::OtherColumn => tr!(
+                language,
+                "only the log can have columns, so delete the other column with its numbers",
+                "Nur das Log darf Spalten haben, also lösche die andere Spalte mit ihren Zahlen"
+            ),
+            Self::Columns => tr!(
+                language,
+                "give each node a line, not a column",
+                "Gib jedem Knoten eine Zeile, keine Spalte"
             ),
             Self::Digits(digits) => tr!(
                 language,

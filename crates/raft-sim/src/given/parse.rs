@@ -115,6 +115,10 @@ pub(super) fn read_body(body: &str) -> Result<Row, Problem> {
                 number
             };
             row.term = Some(Term(number.parse().map_err(|_| not_a_term())?));
+        } else if word.len() > 3 && word.chars().all(char::is_alphabetic) {
+            return Err(Problem::UnknownState(
+                word.chars().take(Table::LABEL_CHARS_MAX).collect(),
+            ));
         } else {
             let term = word
                 .parse()

@@ -5,7 +5,7 @@ use super::parse::{
     CELL_ENDS, EMPTY_WORDS, INDEX_WORDS, STOPPED_WORDS, clean_label, count_numbers, ends_cell, ends_word,
     has_word_in, is_decoration, is_in, is_number, read_body, without_markup, words,
 };
-use super::shape::{self, PastedRow, ROLE_WORDS, counts_up};
+use super::shape::{self, PastedRow, ROLE_WORDS, counts_up, names_variable};
 use super::{Row, Table};
 use crate::story::Language;
 use raft::Term;
@@ -58,14 +58,14 @@ impl Reading {
                     language,
                     "; line {line} is skipped",
                     "; Zeile {line} wird übergangen"
-                )
+                );
             }
             (_, lines) => {
                 text += &tr!(
                     language,
                     "; lines {lines} are skipped",
                     "; die Zeilen {lines} werden übergangen"
-                )
+                );
             }
         }
         text + "."
@@ -81,6 +81,12 @@ enum Line {
 
 pub(super) fn read(text: &str) -> Result<Reading, TableError> {
     let text = without_markup(text)?.replace("\r\n", "\n");
+    // JSON on one line.
+    let text = if text.starts_with('{') && !text.trim().contains('\n') {
+        text.replace("],", "]\n")
+    } else {
+        text
+    };
     let is_latex = text.contains('&') && text.contains('\\');
     let (mut rows, mut indexes, mut skipped) = (Vec::new(), None, Vec::new());
     let mut previous = String::new();
@@ -119,6 +125,14 @@ pub(super) fn read(text: &str) -> Result<Reading, TableError> {
     }
     let indexes = shape::take_indexes(&mut rows).or(indexes);
     shape::check(&rows)?;
+    for PastedRow { line, row, .. } in &rows {
+        if let [Term(digits)] = row.terms[..]
+            && row.term.is_none()
+            && may_be_several(digits)
+        {
+            return Err(Problem::Digits(digits).at(*line));
+        }
+    }
     let table = Table::new(rows.into_iter().map(|pasted| (pasted.line, pasted.row)).collect())?;
     Ok(Reading {
         table,
@@ -139,7 +153,12 @@ fn without_latex(line: &str) -> String {
         if is_in(LATEX_FRAMES, command) {
             break;
         }
-        text += rest;
+        // The argument of `\cellcolor` is no content.
+        text += if command.ends_with("color") {
+            rest.split_once('}').map_or(rest, |(_, after)| after)
+        } else {
+            rest
+        };
     }
     text.replace(['{', '}', '$', '_'], "").replace('&', "\t")
 }
@@ -159,7 +178,9 @@ fn is_ruler(line: &str, is_first: bool) -> bool {
 
 fn read_line(line: &str, is_first: bool) -> Result<Line, Problem> {
     let (label, body, is_certain) = split_label(line);
-    let label = &clean_label(label.trim_start_matches('{'));
+    let label = &clean_label(label)
+        .trim_start_matches(|char| char == '{' || is_decoration(char))
+        .to_owned();
     if line.trim_end().ends_with(['[', '{']) {
         // Brackets may open around the table. Around one log, they would put each term on a line of its own.
         let opens_table = is_first && (label.is_empty() || !is_short_name(label)) && count_numbers(line) == 0;
@@ -168,6 +189,14 @@ fn read_line(line: &str, is_first: bool) -> Result<Line, Problem> {
     if line.chars().all(|char| ends_word(char) || "])}".contains(char)) {
         return Ok(Line::Skipped);
     }
+    if line
+        .split(ends_cell)
+        .skip(1)
+        .any(|cell| names_variable(cell.trim()))
+        && count_numbers(line) == 0
+    {
+        return Err(Problem::OtherColumn);
+    }
     let (row, has_colon) = (read_body(body), line.contains(':'));
     let first_index = row.as_ref().ok().and_then(|row| counts_up(&row.terms));
     if label == "#" || has_word_in(INDEX_WORDS, label) {
@@ -175,6 +204,9 @@ fn read_line(line: &str, is_first: bool) -> Result<Line, Problem> {
         return match first_index {
             Some(first) => Ok(Line::Indexes(first)),
             None if has_numbers => Err(Problem::Indexes),
+            None if words(body).iter().filter(|word| is_short_name(word)).count() > 1 => {
+                Err(Problem::Columns)
+            }
             None => Ok(Line::Skipped),
         };
     }
@@ -207,21 +239,25 @@ fn read_line(line: &str, is_first: bool) -> Result<Line, Problem> {
             return Err(Problem::UnclearLabel);
         }
     }
-    let mut row = row?;
+    // A page number can stand between dashes.
+    let mut row = row.map_err(|problem| {
+        if label.is_empty() && problem == Problem::Gap(1) {
+            Problem::NumberOrLog
+        } else {
+            problem
+        }
+    })?;
     read_label(label, &mut row)?;
     let has_log = !row.terms.is_empty() || has_word_in(EMPTY_WORDS, body) || body.contains('[');
     if row.label.is_none() && !has_log {
         return Err(Problem::UnclearLabel);
     }
-    match row.terms[..] {
-        [Term(digits)] if row.term.is_none() && may_be_several(digits) => Err(Problem::Digits(digits)),
-        _ => Ok(Line::Row(row)),
-    }
+    Ok(Line::Row(row))
 }
 
 /// `112` may be three terms, but `110` and `21` may not.
 fn may_be_several(number: u64) -> bool {
-    number > 9 && number.to_string().as_bytes().is_sorted()
+    (10..=Table::TERM_MAX).contains(&number) && number.to_string().as_bytes().is_sorted()
 }
 
 /// Moves a state such as `(crashed)` or `term 5` from the label to the row.

@@ -9,7 +9,7 @@ use raft::{NodeId, Term};
 /// A label with one of these words fits among any others, as the leader of figure 7 does.
 pub(super) const ROLE_WORDS: &str = "leader follower candidate kandidat";
 /// Words that come before a number, but name no node.
-const CAPTION_WORDS: &str = "term commit committed page points question seite punkte aufgabe";
+const CAPTION_WORDS: &str = "commit committed page slide points question seite folie punkte aufgabe";
 
 pub(super) struct PastedRow {
     pub(super) line: usize,
@@ -28,6 +28,20 @@ pub(super) fn counts_up(terms: &[Term]) -> Option<u64> {
         .first()
         .filter(|first| counts && (terms.len() > 1 || first.0 == 1))
         .map(|first| first.0)
+}
+
+/// Returns `true` for words such as `term` and `commitIndex`.
+pub(super) fn names_variable(text: &str) -> bool {
+    let text = text.to_ascii_lowercase().replace([' ', '_'], "");
+    let ends = [
+        "term",
+        "commitindex",
+        "matchindex",
+        "nextindex",
+        "lastapplied",
+        "votedfor",
+    ];
+    ends.iter().any(|end| text.ends_with(end))
 }
 
 fn is_longest(pasted: &PastedRow, rows: &[PastedRow]) -> bool {
@@ -51,6 +65,13 @@ pub(super) fn take_indexes(rows: &mut Vec<PastedRow>) -> Option<(usize, u64)> {
 }
 
 pub(super) fn check(rows: &[PastedRow]) -> Result<(), TableError> {
+    let is_caption = |label: &str| names_variable(label) || is_in(CAPTION_WORDS, label);
+    if let Some(pasted) = rows
+        .iter()
+        .find(|pasted| pasted.row.label.as_deref().is_some_and(is_caption))
+    {
+        return Err(Problem::OtherShape.at(pasted.line));
+    }
     // In a table that the editor has printed, some letters may have been replaced by names.
     let has_own_letter =
         |(node, pasted): (u32, &PastedRow)| pasted.row.label == Some(letter(NodeId(node)).to_string());
@@ -187,7 +208,7 @@ fn pattern(label: &str) -> String {
             _ => 'a',
         };
         format!("{}{class}", chars.as_str())
-    } else if is_camel_case || is_in(CAPTION_WORDS, name) {
+    } else if is_camel_case {
         name.to_owned()
     } else if name.starts_with(char::is_uppercase) {
         "Name".to_owned()

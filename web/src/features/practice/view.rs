@@ -18,7 +18,9 @@ pub fn invitation() -> Html {
 }
 
 pub fn view(round: &RoundView, caption: &Caption, onpress: &Callback<Press>) -> Html {
-    let story = round.is_watching.then(|| caption.says.clone());
+    // A single decision needs no story.
+    let story =
+        (round.is_watching && matches!(round.kind, Kind::Winners | Kind::Safe)).then(|| caption.says.clone());
     html! { <Panel round={round.clone()} {story} onpress={onpress.clone()} /> }
 }
 

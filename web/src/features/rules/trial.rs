@@ -56,7 +56,7 @@ impl Trial {
         yew::platform::spawn_local(async move {
             let reports = send.clone();
             let started = Worker::start(request, move |report| {
-                reports.emit(WorkerNews(number, News::Report(report)))
+                reports.emit(WorkerNews(number, News::Report(report)));
             })
             .await;
             send.emit(WorkerNews(

@@ -82,7 +82,12 @@ impl Export {
                 if !copied {
                     return Request::Open(Overlay::Link(address::page() + "#" + &fragment)).into();
                 }
-                self.confirm_copy(texts::link_copied(left_out), lab);
+                let text = if runs.linked {
+                    texts::link_copied(left_out)
+                } else {
+                    texts::ROUND_COPIED.into()
+                };
+                self.confirm_copy(text, lab);
             }
             Msg::Embedded(_, true) => self.confirm_copy(texts::embed_copied(left_out), lab),
             Msg::Embedded(code, false) => return Request::Open(Overlay::Embed(code)).into(),

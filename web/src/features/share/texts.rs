@@ -164,3 +164,8 @@ pub fn link_copied(others: usize) -> String {
         "Link kopiert. Er öffnet diesen Lauf bei diesem Ereignis.{other_branches_note}"
     )
 }
+
+pub const ROUND_COPIED: Text = Text::new(
+    "Link copied. It opens the same questions, without your answers.",
+    "Link kopiert. Er öffnet dieselben Fragen, ohne deine Antworten.",
+);

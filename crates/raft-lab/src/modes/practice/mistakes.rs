@@ -152,8 +152,8 @@ impl Mistake {
     pub(super) const fn fails(self) -> Text {
         match self {
             Self::LongestLog => Text::new(
-                "Length alone fails: a long log of an old term can lack committed entries.",
-                "Die Länge allein versagt: Einem langen Log aus altem Term können committete Einträge fehlen.",
+                "Length is not enough: a long log of an old term can lack committed entries.",
+                "Länge genügt nicht: Einem langen Log aus altem Term können committete Einträge fehlen.",
             ),
             Self::SecondVote => Text::new(
                 "With two votes in a term, two candidates could win it.",
@@ -168,8 +168,8 @@ impl Mistake {
                 "Ein Gewinner braucht nur eine Mehrheit, nicht das beste Log von allen.",
             ),
             Self::IndexSuffices => Text::new(
-                "The index alone fails: another leader wrote something else there.",
-                "Der Index allein versagt: Ein anderer Leader hat dort etwas anderes geschrieben.",
+                "It is not enough to have an entry there: another leader wrote yours.",
+                "Es genügt nicht, dort einen Eintrag zu haben: Deinen schrieb ein anderer Leader.",
             ),
             Self::OnlyAtEnd => Text::new(
                 "Your log need not end there, or it could never be repaired.",
@@ -188,7 +188,7 @@ impl Mistake {
                 "Auch die späteren gehen: Sie folgen einem Eintrag, den der Leader nicht hat.",
             ),
             Self::AnyMajority => Text::new(
-                "A majority is not enough for an old entry: a node with a later last term may still win (figure 8).",
+                "A majority is not enough for an old entry: if a node has a later last term, it can still win (figure 8).",
                 "Für einen alten Eintrag genügt die Mehrheit nicht: Wer einen späteren letzten Term hat, kann noch gewinnen (Abb. 8).",
             ),
             Self::NeedsAll => Text::new(

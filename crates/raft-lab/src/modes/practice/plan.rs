@@ -102,7 +102,8 @@ impl Plan {
     pub(super) fn question(self, number: usize) -> Question {
         let mut rng = Rng(self.seed);
         let mut order: Vec<_> = (0..Self::QUESTIONS).map(|number| (rng.next(), number)).collect();
-        let (own_seed, kind) = (order[number].0, self.kind(number));
+        // Its own numbers must not be a part of another question's sequence.
+        let (own_seed, kind) = (mix(order[number].0, 2), self.kind(number));
         sort_few(&mut order, |(key, _)| *key);
         let mut rng = Rng(own_seed);
         let is_trap = order[..TRAPS].iter().any(|(_, trap)| *trap == number);

@@ -6,7 +6,7 @@ use super::situation::{self, Delivery, ENTRIES_MAX};
 use crate::modes::given::{Proof, lacking, rank};
 use raft_sim::edits::{Decision, Name, RuleName};
 use raft_sim::given::{self, Candidate, Table};
-use raft_sim::{Index, NodeId, Observed, Run};
+use raft_sim::{Index, LogId, NodeId, Observed, Run};
 
 /// After this many runs, a question need not be a trap. The rarest trap needs some dozens.
 const RUNS_MAX: u32 = 2_000;
@@ -54,7 +54,8 @@ impl Question {
                 }
             };
             let found = situation::logs(rng).and_then(|table| match kind {
-                Kind::Winners | Kind::Safe => Some(Self::of_examiner(kind, table)).filter(fits),
+                Kind::Winners | Kind::Safe => Some(Self::of_examiner(kind, table))
+                    .filter(|question| question.needs_one_election() && fits(question)),
                 _ => situation::search(&table, kind, rng, &|run, delivery| {
                     Self::of_node(kind, &table, run, delivery).filter(fits)
                 }),
@@ -74,11 +75,7 @@ impl Question {
             )
         });
         let (node, length) = best.map_or((NodeId(1), 0), |(node, row)| (node, row.terms.len() as u64));
-        let candidates = if kind == Kind::Winners {
-            given::candidates(&table)
-        } else {
-            Vec::new()
-        };
+        let candidates = given::candidates(&table);
         let bit = |candidate: &Candidate| 1 << candidate.node.0;
         let (options, right) = match kind {
             Kind::Winners => (
@@ -98,6 +95,33 @@ impl Question {
             options,
             right,
         }
+    }
+
+    /// Some entries are lost only after several leaders have overwritten each other, which no sentence explains.
+    fn needs_one_election(&self) -> bool {
+        self.kind != Kind::Safe
+            || self
+                .entry(self.right + 1)
+                .is_none_or(|entry| self.winner_without(entry).is_some())
+    }
+
+    pub(super) fn entry(&self, index: u64) -> Option<LogId> {
+        Proof::Loss(self.node, Index(index)).entry(&self.table)
+    }
+
+    /// Returns a node that lacks this entry, and can win the next election.
+    pub(super) fn winner_without(&self, entry: LogId) -> Option<NodeId> {
+        let best = self.best_without(entry)?;
+        self.candidates
+            .iter()
+            .any(|one| one.node == best && one.can_win)
+            .then_some(best)
+    }
+
+    fn best_without(&self, entry: LogId) -> Option<NodeId> {
+        let lacking = lacking(&self.table, entry);
+        let rows = self.table.nodes().filter(|(node, _)| lacking.contains(node));
+        Some(rows.max_by_key(|(_, row)| rank(row))?.0)
     }
 
     fn of_node(kind: Kind, table: &Table, run: &Run, delivery: Delivery) -> Option<Self> {
@@ -132,12 +156,8 @@ impl Question {
                     .map(|peer| (peer.peer, peer.matched.0))
                     .collect();
                 let commit = delivery.number(Name::CommitIndex);
-                let is_option = |index: &u64| {
-                    [commit, last].contains(index)
-                        || match_indexes.iter().any(|(_, matched)| matched == index)
-                };
-                let options: Vec<_> = (commit..=last).filter(is_option).collect();
-                (options.len() > 2).then_some(())?;
+                let options: Vec<_> = (commit..=last).collect();
+                (2..=ENTRIES_MAX).contains(&(last - commit)).then_some(())?;
                 (options, first_true(RuleName::Commit, Name::N).unwrap_or(commit))
             }
             _ => return None,
@@ -168,11 +188,10 @@ impl Question {
     }
 
     /// Returns the entry that explains an answer about safe entries: the first that is not safe, or the last that is.
-    pub(super) fn deciding_entry(&self, answer: u64) -> Option<raft_sim::LogId> {
-        let entry = |index| Proof::Loss(self.node, Index(index)).entry(&self.table);
-        entry(self.right + 1)
+    pub(super) fn deciding_entry(&self, answer: u64) -> Option<LogId> {
+        self.entry(self.right + 1)
             .filter(|_| answer >= self.right)
-            .or_else(|| entry(self.right))
+            .or_else(|| self.entry(self.right))
     }
 
     /// Returns the run that explains an answer to an examiner.
@@ -184,9 +203,7 @@ impl Question {
         if !self.table.is_safe(entry) {
             return Some(Proof::Loss(self.node, entry.index));
         }
-        let lacking = lacking(&self.table, entry);
-        let rows = self.table.nodes().filter(|(node, _)| lacking.contains(node));
-        Some(Proof::Election(rows.max_by_key(|(_, row)| rank(row))?.0))
+        self.best_without(entry).map(Proof::Election)
     }
 }
 

@@ -10,6 +10,7 @@ use crate::say;
 use raft_sim::edits::{Decision, Expression, Name, RuleName, Value};
 use raft_sim::story::quote_clause;
 use raft_sim::{Index, NodeId, Observed, node_name};
+use std::cmp::Ordering;
 
 pub const PRACTICE: Text = Text::new("Practice", "Üben");
 pub const SUMMARY: Text = Text::new(
@@ -79,13 +80,16 @@ pub(super) fn question(question: &Question) -> (String, String) {
     match question.kind {
         Kind::Vote => {
             let vote = match vote {
-                None => say!("have not voted in it", "hast darin nicht gestimmt"),
-                Some(vote) if vote == question.node => {
-                    say!("have voted for yourself", "hast für dich selbst gestimmt")
-                }
+                // A table of logs does not say who has voted in its terms.
+                None if ours < term => String::new(),
+                None => say!(", and have not voted in it", " und hast darin nicht gestimmt"),
+                Some(vote) if vote == question.node => say!(
+                    ", and have voted for yourself",
+                    " und hast für dich selbst gestimmt"
+                ),
                 Some(vote) => {
                     let vote = node_name(vote);
-                    say!("have voted for {vote}", "hast für {vote} gestimmt")
+                    say!(", and have voted for {vote}", " und hast für {vote} gestimmt")
                 }
             };
             (
@@ -94,8 +98,8 @@ pub(super) fn question(question: &Question) -> (String, String) {
                     "Du bist {you}. Stimmst du für {from}?"
                 ),
                 say!(
-                    "{from} asks for term {term}. You are in term {ours}, and {vote}.",
-                    "{from} fragt für Term {term}. Du bist in Term {ours} und {vote}."
+                    "{from} asks for term {term}. You are in term {ours}{vote}.",
+                    "{from} kandidiert in Term {term}. Du bist in Term {ours}{vote}."
                 ),
             )
         }
@@ -132,7 +136,7 @@ pub(super) fn question(question: &Question) -> (String, String) {
                     "You are {you}. Which of your entries go?",
                     "Du bist {you}. Welche deiner Einträge löschst du?"
                 ),
-                facts + &say!(" Choose all that you delete.", " Wähle alle aus."),
+                facts + &say!(" Choose the indexes that you delete.", " Wähle ihre Indizes."),
             )
         }
         _ => {
@@ -343,7 +347,7 @@ fn of_commit(question: &Question, delivery: &Delivery, answer: u64) -> (String, 
     } else {
         let says = say!(
             "You know of entry {index} on only {copies} of {nodes} nodes, you included.",
-            "Du weißt von Eintrag {index} nur auf {copies} von {nodes} Knoten, dich eingeschlossen."
+            "Soweit du weißt, haben nur {copies} von {nodes} Knoten Eintrag {index}, dich eingeschlossen."
         );
         (says, "copies > nodes / 2")
     };
@@ -355,15 +359,20 @@ fn of_examiner(question: &Question, answer: u64) -> Option<(String, String)> {
         let candidate = question.candidate(answer)?;
         return Some((verdict(&question.table, candidate), votes(candidate)));
     }
-    let entry = question.deciding_entry(answer)?;
-    let (index, term) = (entry.index, entry.term);
-    let says = if question.table.is_safe(entry) {
-        why_safe(&question.table, entry)
-    } else {
-        say!(
-            "Entry {index} of term {term} can be lost: a node without it can become leader.",
-            "Eintrag {index} aus Term {term} kann verloren gehen: Ein Knoten ohne ihn kann Leader werden."
-        )
+    let safe = question
+        .entry(question.right)
+        .map(|entry| why_safe(&question.table, entry));
+    let lost = question.entry(question.right + 1).and_then(|entry| {
+        let (index, winner) = (entry.index, node_name(question.winner_without(entry)?));
+        Some(say!(
+            "Entry {index} can be lost: {winner} can win without it.",
+            "Eintrag {index} kann verloren gehen: {winner} kann ohne ihn gewinnen."
+        ))
+    });
+    let says = match answer.cmp(&question.right) {
+        Ordering::Less => safe?,
+        Ordering::Equal => safe.into_iter().chain(lost).collect::<Vec<_>>().join(" "),
+        Ordering::Greater => lost?,
     };
     Some((says, String::new()))
 }

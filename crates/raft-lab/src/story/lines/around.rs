@@ -225,7 +225,7 @@ impl ClusterEvent {
             (Self::Departure { at, .. }, _)
                 if at.is_none_or(|at| record.at.since(at) > REPETITION_WINDOW) =>
             {
-                *at = None
+                *at = None;
             }
             (Self::Departure { at, content }, EventKind::Node(Event::RuleDecided(_)))
                 if is_same_sentence(content, &Self::describe(record)) =>

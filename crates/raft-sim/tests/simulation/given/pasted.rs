@@ -40,11 +40,12 @@ fn pasted_forms_give_the_same_run() {
         "Position: 1 2 3\nA: 1 1 4\nB: 1 2\nC: -",
         "\t1\t2\t3\nA\t1\t1\t4\nB\t1\t2\nC",
         "A 1 1 4\nB 1 2\nC -\n  1 2 3",
+        "{\"S1\":[1,1,4],\"S2\":[1,2],\"S3\":[]}",
         "Zoë: 1 1 4\nB: 1 2\nC: -",
         "10 11 12 13\nS1: 1 1 4\nS2: 1 2\nS3: -",
         "{\n  \"logs\": {\n    \"S1\": [1, 1, 4],\n    \"S2\": [1, 2],\n    \"S3\": []\n  }\n}",
         "[\n [1, 1, 4],\n [1, 2],\n []\n]",
-        "\\begin{tabular}{l|ccc}\n & 1 & 2 & 3 \\\\ \\hline\n$S_1$ & 1 & 1 & \\textbf{4} \\\\\n$S_2$ & 1 & 2 & \\\\ % 2 of 3\n$S_3$ & & & \\\\\n\\end{tabular}",
+        "\\begin{tabular}{l|ccc}\n & 1 & 2 & 3 \\\\ \\hline\n$S_1$ & 1 & 1 & \\cellcolor{blue!20}\\textbf{4} \\\\\n$S_2$ & 1 & 2 & \\\\ % 2 of 3\n$S_3$ & & & \\\\\n\\end{tabular}",
     ];
     texts.retain(|text| Table::parse(text).map(run) != expected);
     assert_eq!(texts, [""; 0]);
@@ -123,7 +124,12 @@ fn unclear_text_gets_a_sentence_with_its_line() {
         ("A: 1\n...", 2, "“...”"),
         ("1 1; 1 1; 1", 1, "one log"),
         ("[[1,1],[1,2]]", 1, "one log"),
-        ("node,log,term\nA,1 1,3", 2, "one log"),
+        ("A,1 1,3", 1, "one log"),
+        ("Server\tcurrentTerm\tlog\nS1\t1\t1\t1", 1, "other column"),
+        ("| index | S1 | S2 |\n| 1 | 1 | 1 |", 1, "not a column"),
+        ("Leader: 1 1\nFollower: 1\nTerm: 3", 3, "like the others"),
+        ("1 1\n1\n- 7 -", 3, "page number"),
+        ("S1: 1 1 (leader)", 1, "cannot say “leader”"),
         ("1\t1\t1\n2\t1\t1\n3\t1", 1, "first column"),
     ];
     cases.retain(|(text, line, cause)| {

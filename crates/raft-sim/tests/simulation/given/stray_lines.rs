@@ -6,8 +6,8 @@ use raft_sim::given::Table;
 
 const LABELS: [fn(usize) -> String; 8] = [
     |_| String::new(),
-    |node| format!("{}: ", char::from(b'A' + node as u8)),
-    |node| format!("({}) ", char::from(b'a' + node as u8)),
+    |node| format!("{}: ", &"ABCDEFG"[node..=node]),
+    |node| format!("({}) ", &"abcdefg"[node..=node]),
     |node| format!("S{}: ", node + 1),
     |node| format!("S{}\t", node + 1),
     |node| format!("Server {}: ", node + 1),

@@ -37,6 +37,10 @@ fn yes(is_yes: bool) -> Vec<String> {
     vec![if is_yes { "Yes" } else { "No" }.to_owned()]
 }
 
+fn position(index: u64) -> usize {
+    usize::try_from(index).unwrap() - 1
+}
+
 fn last(log: &[u64]) -> (u64, usize) {
     (log[log.len() - 1], log.len())
 }
@@ -73,7 +77,7 @@ fn commit(picture: &Picture, needs_own_term: bool) -> Vec<String> {
     let (term, commit, matched) = (numbers[0], numbers[1], &numbers[2..]);
     let commits = |n: &u64| {
         let copies = 1 + matched.iter().filter(|matched| *matched >= n).count();
-        2 * copies > picture.logs.len() && (!needs_own_term || log[*n as usize - 1] == term)
+        2 * copies > picture.logs.len() && (!needs_own_term || log[position(*n)] == term)
     };
     vec![
         (commit + 1..=log.len() as u64)
@@ -136,9 +140,12 @@ pub(super) fn answer(picture: &Picture) -> Vec<String> {
         let [term, index, previous, ours] = picture.numbers("sends it")[..] else {
             panic!("{picture:?}")
         };
-        yes(term >= ours && picture.log("You are ").get(index as usize - 1) == Some(&previous))
+        yes(term >= ours && picture.log("You are ").get(position(index)) == Some(&previous))
     } else if picture.asks("entries go") {
-        let (log, first) = (picture.log("You are "), picture.numbers("carries")[0] as usize);
+        let (log, first) = (
+            picture.log("You are "),
+            position(picture.numbers("carries")[0]) + 1,
+        );
         let mut sent = (first..=log.len()).zip(picture.numbers("of term"));
         let conflict = sent.find(|(index, term)| log[index - 1] != *term);
         conflict.map_or(Vec::new(), |(index, _)| {
