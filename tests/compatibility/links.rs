@@ -555,7 +555,7 @@ fn new_links() -> Vec<NewLink> {
 }
 
 fn given_logs() -> Recording {
-    let table = Table::parse("S1: 3 stopped term 3\n(b) 1 4\n1 2 5").unwrap();
+    let table = Table::from_address("S1:3,stopped,term3/(b):1,4/1,2,5").unwrap();
     prove_loss(&table, B, Index(1)).unwrap().recording()
 }
 

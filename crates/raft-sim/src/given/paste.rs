@@ -178,9 +178,7 @@ fn is_ruler(line: &str, is_first: bool) -> bool {
 
 fn read_line(line: &str, is_first: bool) -> Result<Line, Problem> {
     let (label, body, is_certain) = split_label(line);
-    let label = &clean_label(label)
-        .trim_start_matches(|char| char == '{' || is_decoration(char))
-        .to_owned();
+    let label = &clean_name(label);
     if line.trim_end().ends_with(['[', '{']) {
         // Brackets may open around the table. Around one log, they would put each term on a line of its own.
         let opens_table = is_first && (label.is_empty() || !is_short_name(label)) && count_numbers(line) == 0;
@@ -260,6 +258,13 @@ fn may_be_several(number: u64) -> bool {
     (10..=Table::TERM_MAX).contains(&number) && number.to_string().as_bytes().is_sorted()
 }
 
+/// The first key of a JSON object can have its brace on the same line.
+fn clean_name(label: &str) -> String {
+    clean_label(label)
+        .trim_start_matches(|char| char == '{' || is_decoration(char))
+        .to_owned()
+}
+
 /// Moves a state such as `(crashed)` or `term 5` from the label to the row.
 fn read_label(label: &str, row: &mut Row) -> Result<(), Problem> {
     let bracket = label.rfind(['(', '[']).filter(|at| *at > 0);
@@ -290,7 +295,15 @@ fn read_label(label: &str, row: &mut Row) -> Result<(), Problem> {
             }
         }
     }
-    row.label = Some(clean_label(&(kept.join(" ") + &role))).filter(|name| !name.is_empty());
+    let name = clean_name(&(kept.join(" ") + &role));
+    // What is left must read the same when the table is printed and read again.
+    if name != label {
+        return read_label(&name, row);
+    }
+    if name == "#" || has_word_in(INDEX_WORDS, &name) {
+        return Err(Problem::UnclearLabel);
+    }
+    row.label = (!name.is_empty()).then_some(name);
     Ok(())
 }
 
