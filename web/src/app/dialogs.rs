@@ -8,6 +8,7 @@ use crate::features::members::state as members;
 use crate::features::menu::list::Menu;
 use crate::features::menu::palette::Palette;
 use crate::features::menu::shortcuts::Keys;
+use crate::features::practice::view as practice;
 use crate::features::preferences;
 use crate::features::request::Request;
 use crate::features::scenes::view as scenes;
@@ -86,7 +87,7 @@ impl App {
             Overlay::Recent => self.runs.autosave.view(page),
             Overlay::LessonErrors(faults) => errors_view(faults, onclose),
             Overlay::Chapters => self.lessons.tour.chapters_view(page),
-            Overlay::Recap => recap(&self.lessons.tour.onpress(), onclose),
+            Overlay::Recap => recap(practice::invitation(), &self.lessons.tour.onpress(), onclose),
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
             Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),

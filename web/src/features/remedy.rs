@@ -3,7 +3,7 @@
 use crate::browser;
 use crate::features::page::Page;
 use crate::features::request::Request;
-use crate::features::rules::texts::CONTINUE;
+use crate::i18n::CONTINUE;
 use crate::ui::widgets::focus;
 use raft_lab::story::caption::Remedy;
 use yew::prelude::*;

@@ -128,6 +128,7 @@ pub const SITUATIONS: Text = Text::new("Situations", "Situationen");
 pub const BROKEN_INVARIANTS: Text = Text::new("Broken invariants", "Verletzte Invarianten");
 pub const FIND_BEGIN: Text = Text::new("Search", "Suchen");
 pub const FIND_ANOTHER: Text = Text::new("Find another run", "Weitersuchen");
+pub const CONTINUE: Text = Text::new("Continue", "Weiter");
 pub const CANCEL: Text = Text::new("Cancel", "Abbrechen");
 pub const OPEN_FOUND_RUN: Text = Text::new("Open", "Öffnen");
 pub const FIND_STARTS: Text = Text::new("Starting the search.", "Die Suche beginnt.");

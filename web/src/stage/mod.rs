@@ -281,7 +281,8 @@ impl Stage {
             );
             if wide { at.x } else { at.y }
         };
-        groups.sort_by(|one, other| along(one).total_cmp(&along(other)));
+        // The bits of positive numbers have their order.
+        raft_sim::sort_few(&mut groups, |group| along(group).max(0.0).to_bits());
         Layout::new(count, size, areas, &groups)
     }
 

@@ -14,7 +14,7 @@ use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::NoScript;
 use crate::story::caption::Caption;
-use raft_sim::given::{self, Candidate, NoProof, Row, Table, TableError};
+use raft_sim::given::{self, Candidate, NoProof, Table, TableError};
 use raft_sim::{Action, Cluster, Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,25 +123,6 @@ pub fn is_at_table(history: &History) -> bool {
 /// Returns `true` if the run is only a table, so that the next table can take its place.
 pub fn is_draft(history: &History) -> bool {
     is_at_table(history) && history.run().is_at_end()
-}
-
-/// Orders logs by how up to date they are (§5.4.1).
-pub(crate) fn rank(row: &Row) -> (Option<Term>, usize) {
-    (row.terms.last().copied(), row.terms.len())
-}
-
-/// Returns the nodes whose logs do not have this entry.
-pub(crate) fn lacking(table: &Table, entry: LogId) -> Vec<NodeId> {
-    let has_it = |row: &Row| {
-        (1..)
-            .zip(&row.terms)
-            .any(|(index, term)| LogId::new(*term, Index(index)) == entry)
-    };
-    table
-        .nodes()
-        .filter(|(_, row)| !has_it(row))
-        .map(|(node, _)| node)
-        .collect()
 }
 
 /// Reads the fragment `logs/TABLE` of an address. Returns `None` for any other fragment.

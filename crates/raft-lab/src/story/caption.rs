@@ -8,7 +8,6 @@ pub mod texts;
 use crate::conditions::rule::Rule;
 use crate::conditions::texts::switch_rule;
 use crate::i18n;
-use crate::say;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
 use crate::story::texts::still_leads;
@@ -99,11 +98,7 @@ impl Caption {
     /// A prediction counts majorities, which a rewritten rule may not need.
     fn with_caveat(mut self, cluster: &Cluster) -> Self {
         if has_other_quorum(cluster) {
-            let says = &self.says;
-            self.says = say!(
-                "By the paper’s rules: {says}",
-                "Nach den Regeln des Papers: {says}"
-            );
+            self.says = texts::by_the_paper(&self.says);
         }
         self
     }

@@ -20,10 +20,17 @@ const SIBLING_DISTANCE_MAX: u64 = 400;
 /// A fault can begin this long before the last confirmation, which was then already on its way to the client.
 const ANSWER_TRANSIT_MAX: Micros = Micros::from_millis(50);
 
+/// Collecting into a set would add a sort to the page's program.
+fn set_of(events: &[EventId]) -> BTreeSet<EventId> {
+    let mut set = BTreeSet::new();
+    set.extend(events);
+    set
+}
+
 /// Returns an event with its direct and indirect causes. Beyond `EVENTS_MAX`, the earliest are omitted.
 pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
     let mut found = BTreeSet::new();
-    let mut open = BTreeSet::from([event]);
+    let mut open = set_of(&[event]);
     while let Some(event) = open.pop_last() {
         if found.len() >= EVENTS_MAX {
             break;
@@ -46,7 +53,7 @@ pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 /// The direct causes of `resumed` are only the client's retries. `since` is the confirmation before the outage.
 pub fn outage(journal: &Journal, resumed: &Record, since: Instant) -> BTreeSet<EventId> {
     let before = journal.iter().rev().skip_while(|record| record.id >= resumed.id);
-    let mut found = BTreeSet::from([resumed.id]);
+    let mut found = set_of(&[resumed.id]);
     let (mut has_commit, mut leader, mut has_timeout) = (false, None, false);
     for record in before.take_while(|record| record.at.plus(ANSWER_TRANSIT_MAX) >= since) {
         let is_step = match &record.what {
@@ -74,7 +81,7 @@ pub fn outage(journal: &Journal, resumed: &Record, since: Instant) -> BTreeSet<E
 
 /// Returns an event with its direct and indirect effects. Beyond `EVENTS_MAX`, the latest are omitted.
 pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
-    let mut found = BTreeSet::from([event]);
+    let mut found = set_of(&[event]);
     for record in journal.since(EventId(event.0 + 1)).take(SEARCHED_RECORDS_MAX) {
         if found.len() >= EVENTS_MAX {
             break;
@@ -111,7 +118,7 @@ fn direct_causes(journal: &Journal, record: &Record) -> BTreeSet<EventId> {
     if is_next_write(journal, record) {
         return BTreeSet::new();
     }
-    let mut found: BTreeSet<EventId> = record.causes.as_slice().iter().copied().collect();
+    let mut found = set_of(record.causes.as_slice());
     // An election timer expires because no message arrived from the leader. The only cause is therefore the
     // reason why no message arrived.
     if matches!(record.what, EventKind::TimerFired) {

@@ -6,6 +6,7 @@ pub mod entry;
 pub mod feed;
 pub mod lines;
 pub mod rules;
+pub(crate) mod safe;
 pub mod silence;
 #[cfg(test)]
 mod tests;

@@ -1,10 +1,11 @@
 //! The rule of figure 2 that is behind an event of the story, with its values.
 
-pub mod prepared;
 pub mod switches;
 #[cfg(test)]
 mod tests;
 mod texts;
+
+pub use texts::prepared;
 
 use crate::format::with_capital;
 use crate::i18n::{self, language};

@@ -8,9 +8,9 @@ pub mod texts;
 
 use crate::format::with_capital;
 use crate::i18n::{self, Text};
-use crate::modes::given::texts::{COMMITS_ARE_UNKNOWN, why_safe};
 use crate::story::causes::{outage, past};
 use crate::story::entry::{is_committed_elsewhere, state};
+use crate::story::safe::texts::{COMMITS_ARE_UNKNOWN, why_safe};
 use crate::story::silence::texts::entry_lags;
 use crate::story::silence::{lag, silent};
 use crate::topology::stale_leader::followed;

@@ -136,7 +136,7 @@ fn invalid_rule_gets_one_sentence_and_exit_status_2() {
             "--rule win=vots>1",
             "at character 1: this rule does not know “vots”; did you mean “votes”?",
         ),
-        ("--rule winn=true", "the names are new-term, vote, win"),
+        ("--rule wins=true", "the names are new-term, vote, win"),
         ("--rule win=true --rule win=false", "given twice"),
         ("--rule win=true --nodes 3", "cannot be used with"),
     ] {

@@ -10,7 +10,6 @@ pub(super) const REWRITE_HELP: Text = Text::new(
     "Why not just elect the longest log? Change any rule of figure 2, bet, and watch the run in which it fails.",
     "Warum nicht einfach das längste Log wählen? Ändere eine Regel aus Abbildung 2, wette und sieh den Lauf, in dem sie versagt.",
 );
-pub const CONTINUE: Text = Text::new("Continue", "Weiter");
 pub(super) const YOURS: Text = Text::new("yours", "deine");
 pub(super) const IS_TRUE: Text = Text::new("is true", "ist wahr");
 pub(super) const IS_FALSE: Text = Text::new("is false", "ist falsch");

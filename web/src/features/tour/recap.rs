@@ -1,7 +1,6 @@
 //! The dialog that ends the tour: what it has shown, and where to go next.
 
 use crate::features::gallery::texts::GALLERY;
-use crate::features::practice::view as practice;
 use crate::features::rules::view as rules;
 use crate::features::tour::texts::{self, CHALLENGES, LAB};
 use crate::features::tour::view::Press;
@@ -21,7 +20,8 @@ const NEXT_STEPS: [(&str, Text, Text, Press); 4] = [
     ("lab", LAB, texts::RECAP_LAB, Press::Lab),
 ];
 
-pub fn recap(onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
+/// `practice` is the link to a round of practice.
+pub fn recap(practice: Html, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
     let card = |(name, title, help, press): (&'static str, Text, Text, Press)| {
         html! {
             <button type="button" class="chapter-card" data-next={name} onclick={onpress.reform(move |_: MouseEvent| press)}>
@@ -33,7 +33,7 @@ pub fn recap(onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
         <Dialog name="recap" title={texts::RECAP_TITLE.now()} {onclose}>
             <ol class="recap-points">{ for texts::RECAP_POINTS.map(|point| html! { <li>{ point.now() }</li> }) }</ol>
             <h3>{ texts::RECAP_NEXT.now() }</h3>
-            { practice::invitation() }
+            { practice }
             { rules::invitation() }
             <div class="recap-next">{ for NEXT_STEPS.map(card) }</div>
         </Dialog>

@@ -1,5 +1,6 @@
 //! Texts for the tour, the glossary and challenges.
 
+pub use crate::i18n::CONTINUE;
 use crate::i18n::Text;
 use raft_lab::say;
 
@@ -7,7 +8,6 @@ pub const SECTIONS: Text = Text::new("Pages", "Seiten");
 pub const TOUR: Text = Text::same("Tour");
 pub const LAB: Text = Text::new("Lab", "Labor");
 pub const CHALLENGES: Text = Text::new("Challenges", "Aufgaben");
-pub const CONTINUE: Text = Text::new("Continue", "Weiter");
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");
 pub const FINISH: Text = Text::new("Finish", "Fertig");

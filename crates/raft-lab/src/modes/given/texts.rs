@@ -1,7 +1,7 @@
 //! The answers about a table of logs. A pair is a caption with its second line.
 
 use crate::i18n::Text;
-use crate::modes::given::{Proof, lacking, rank};
+use crate::modes::given::Proof;
 use crate::say;
 use crate::story::texts::names;
 use raft_sim::given::{Candidate, Row, Table};
@@ -25,11 +25,6 @@ pub(super) const PROOF_FAILED: Text = Text::new(
     "The run that shows this could not be played. That is a fault of Raftarium: please report it with this address.",
     "Der Lauf, der das zeigt, ließ sich nicht abspielen. Das ist ein Fehler von Raftarium: Bitte melde ihn mit dieser Adresse.",
 );
-pub(crate) const COMMITS_ARE_UNKNOWN: Text = Text::new(
-    "A table of logs does not tell who knows of a commit.",
-    "Eine Tabelle von Logs sagt nicht, wer von einem Commit weiß.",
-);
-
 fn row(table: &Table, node: NodeId) -> Option<&Row> {
     table
         .nodes()
@@ -144,32 +139,6 @@ pub(super) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
         )
     };
     (says, why.into())
-}
-
-/// Says why no node without this safe entry can win.
-pub(crate) fn why_safe(table: &Table, entry: LogId) -> String {
-    let (index, lacking) = (entry.index, lacking(table, entry));
-    let Some(best) = lacking
-        .iter()
-        .filter_map(|node| row(table, *node))
-        .map(rank)
-        .max()
-    else {
-        return say!(
-            "Entry {index} is safe: every node has it.",
-            "Eintrag {index} ist sicher: Jeder Knoten hat ihn."
-        );
-    };
-    let refusing: Vec<_> = table
-        .nodes()
-        .filter(|(_, row)| rank(row) > best)
-        .map(|(node, _)| node)
-        .collect();
-    let (lacking, refusing) = (names(&lacking), names(&refusing));
-    say!(
-        "Entry {index} is safe: {lacking}, without it, cannot win against the more up-to-date logs of {refusing}.",
-        "Eintrag {index} ist sicher: Wem er fehlt ({lacking}), der kann gegen die aktuelleren Logs von {refusing} nicht gewinnen."
-    )
 }
 
 pub(super) fn branch_name(proof: Proof) -> String {

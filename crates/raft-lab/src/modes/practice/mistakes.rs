@@ -3,8 +3,7 @@
 use super::plan::Kind;
 use super::question::{Question, indexes, on_nodes};
 use super::situation::Delivery;
-use crate::i18n::Text;
-use crate::modes::given::rank;
+use crate::story::safe::rank;
 use raft_sim::edits::{Name, Value};
 use raft_sim::given::Row;
 use raft_sim::{Index, Observed};
@@ -145,57 +144,6 @@ impl Mistake {
             Self::OnlyBestLog => winners(&|row| rows.iter().all(|other| rank(other) <= rank(row))),
             Self::AnyMajority => on_nodes(table, log, rows.len() / 2 + 1),
             _ => on_nodes(table, log, rows.len()),
-        }
-    }
-
-    /// Says why this rule fails.
-    pub(super) const fn fails(self) -> Text {
-        match self {
-            Self::LongestLog => Text::new(
-                "Length is not enough: a long log of an old term can lack committed entries.",
-                "Länge genügt nicht: Einem langen Log aus altem Term können committete Einträge fehlen.",
-            ),
-            Self::SecondVote => Text::new(
-                "With two votes in a term, two candidates could win it.",
-                "Mit zwei Stimmen pro Term könnten zwei Kandidaten ihn gewinnen.",
-            ),
-            Self::OnlyBetterLog => Text::new(
-                "If equal logs were refused, nodes that agree could elect nobody.",
-                "Lehnte man gleiche Logs ab, könnten Knoten mit gleichen Logs niemanden wählen.",
-            ),
-            Self::OnlyBestLog => Text::new(
-                "A winner needs only a majority, not the best log of all.",
-                "Ein Gewinner braucht nur eine Mehrheit, nicht das beste Log von allen.",
-            ),
-            Self::IndexSuffices => Text::new(
-                "It is not enough to have an entry there: another leader wrote yours.",
-                "Es genügt nicht, dort einen Eintrag zu haben: Deinen schrieb ein anderer Leader.",
-            ),
-            Self::OnlyAtEnd => Text::new(
-                "Your log need not end there, or it could never be repaired.",
-                "Dein Log muss dort nicht enden, sonst ließe es sich nie reparieren.",
-            ),
-            Self::AnyLeader => Text::new(
-                "An old leader could overwrite what a newer one has committed.",
-                "Ein alter Leader könnte überschreiben, was ein neuerer committet hat.",
-            ),
-            Self::DeletesAll => Text::new(
-                "Deleting without a conflict could take back entries that you have confirmed.",
-                "Wer ohne Konflikt löscht, könnte bestätigte Einträge zurücknehmen.",
-            ),
-            Self::KeepsRest => Text::new(
-                "The later ones go too: they follow an entry that the leader does not have.",
-                "Auch die späteren gehen: Sie folgen einem Eintrag, den der Leader nicht hat.",
-            ),
-            Self::AnyMajority => Text::new(
-                "A majority is not enough for an old entry: if a node has a later last term, it can still win (figure 8).",
-                "Für einen alten Eintrag genügt die Mehrheit nicht: Wer einen späteren letzten Term hat, kann noch gewinnen (Abb. 8).",
-            ),
-            Self::NeedsAll => Text::new(
-                "Not every node needs to have it.",
-                "Nicht jeder Knoten muss ihn haben.",
-            ),
-            Self::ForgetsOwnCopy => Text::new("Your own copy counts too.", "Auch deine eigene Kopie zählt."),
         }
     }
 }

@@ -3,7 +3,8 @@
 use super::mistakes::Mistake;
 use super::plan::{Kind, Rng};
 use super::situation::{self, Delivery, ENTRIES_MAX};
-use crate::modes::given::{Proof, lacking, rank};
+use crate::modes::given::Proof;
+use crate::story::safe::{lacking, rank};
 use raft_sim::edits::{Decision, Name, RuleName};
 use raft_sim::given::{self, Candidate, Table};
 use raft_sim::{Index, LogId, NodeId, Observed, Run};

@@ -5,8 +5,9 @@ use super::plan::Kind;
 use super::question::Question;
 use super::situation::Delivery;
 use crate::i18n::{Text, language};
-use crate::modes::given::texts::{verdict, votes, why_safe};
+use crate::modes::given::texts::{verdict, votes};
 use crate::say;
+use crate::story::safe::texts::why_safe;
 use raft_sim::edits::{Decision, Expression, Name, RuleName, Value};
 use raft_sim::story::quote_clause;
 use raft_sim::{Index, NodeId, Observed, node_name};
@@ -185,7 +186,7 @@ pub(super) fn feedback(question: &Question, answer: u64) -> Feedback {
     let is_right = answer == question.right;
     let mut mistakes = Mistake::of(question.kind).iter();
     if let Some(mistake) = mistakes.find(|mistake| !is_right && mistake.answer(question) == answer) {
-        says = format!("{says} {}", mistake.fails());
+        says = format!("{says} {}", fails(*mistake));
     }
     Feedback {
         is_right,
@@ -375,4 +376,55 @@ fn of_examiner(question: &Question, answer: u64) -> Option<(String, String)> {
         Ordering::Greater => lost?,
     };
     Some((says, String::new()))
+}
+
+/// Says why a wrong rule fails.
+const fn fails(mistake: Mistake) -> Text {
+    match mistake {
+        Mistake::LongestLog => Text::new(
+            "Length is not enough: a long log of an old term can lack committed entries.",
+            "Länge genügt nicht: Einem langen Log aus altem Term können committete Einträge fehlen.",
+        ),
+        Mistake::SecondVote => Text::new(
+            "With two votes in a term, two candidates could win it.",
+            "Mit zwei Stimmen pro Term könnten zwei Kandidaten ihn gewinnen.",
+        ),
+        Mistake::OnlyBetterLog => Text::new(
+            "If equal logs were refused, nodes that agree could elect nobody.",
+            "Lehnte man gleiche Logs ab, könnten Knoten mit gleichen Logs niemanden wählen.",
+        ),
+        Mistake::OnlyBestLog => Text::new(
+            "A winner needs only a majority, not the best log of all.",
+            "Ein Gewinner braucht nur eine Mehrheit, nicht das beste Log von allen.",
+        ),
+        Mistake::IndexSuffices => Text::new(
+            "It is not enough to have an entry there: another leader wrote yours.",
+            "Es genügt nicht, dort einen Eintrag zu haben: Deinen schrieb ein anderer Leader.",
+        ),
+        Mistake::OnlyAtEnd => Text::new(
+            "Your log need not end there, or it could never be repaired.",
+            "Dein Log muss dort nicht enden, sonst ließe es sich nie reparieren.",
+        ),
+        Mistake::AnyLeader => Text::new(
+            "An old leader could overwrite what a newer one has committed.",
+            "Ein alter Leader könnte überschreiben, was ein neuerer committet hat.",
+        ),
+        Mistake::DeletesAll => Text::new(
+            "Deleting without a conflict could take back entries that you have confirmed.",
+            "Wer ohne Konflikt löscht, könnte bestätigte Einträge zurücknehmen.",
+        ),
+        Mistake::KeepsRest => Text::new(
+            "The later ones go too: they follow an entry that the leader does not have.",
+            "Auch die späteren gehen: Sie folgen einem Eintrag, den der Leader nicht hat.",
+        ),
+        Mistake::AnyMajority => Text::new(
+            "A majority is not enough for an old entry: if a node has a later last term, it can still win (figure 8).",
+            "Für einen alten Eintrag genügt die Mehrheit nicht: Wer einen späteren letzten Term hat, kann noch gewinnen (Abb. 8).",
+        ),
+        Mistake::NeedsAll => Text::new(
+            "Not every node needs to have it.",
+            "Nicht jeder Knoten muss ihn haben.",
+        ),
+        Mistake::ForgetsOwnCopy => Text::new("Your own copy counts too.", "Auch deine eigene Kopie zählt."),
+    }
 }

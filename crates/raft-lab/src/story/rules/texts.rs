@@ -1,5 +1,7 @@
 //! Texts that say where the core decides by something else than the text of a rule.
 
+pub mod prepared;
+
 use crate::i18n::Text;
 use crate::say;
 

@@ -92,7 +92,7 @@ fn expressions_have_the_usual_precedence_and_no_value_fails() {
 fn mistake_is_marked_and_explained() {
     for (text, marked, says) in [
         ("", "", "a name or a number is missing at the end"),
-        ("term >= curentTerm", "curentTerm", "did you mean “currentTerm”?"),
+        ("term >= currentTrm", "currentTrm", "did you mean “currentTerm”?"),
         ("term = 1", "=", "did you mean “==”?"),
         ("term => 1", "=>", "did you mean “>=”?"),
         ("len(log) > 1", "len", "did you mean “myLastLogIndex”?"),
