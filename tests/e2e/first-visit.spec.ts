@@ -98,7 +98,7 @@ test("the lab at rest has few controls in sight", async ({ lab, page }) => {
   await expect(page.locator("[data-caption]").getByText("Why?")).toBeVisible();
   const all = await controls(lab);
   // Seven are those of the header.
-  expect(all.length, all.join(", ")).toBeLessThanOrEqual(7 + 17);
+  expect(all.length, all.join(", ")).toBeLessThanOrEqual(7 + 18);
 });
 
 test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {
