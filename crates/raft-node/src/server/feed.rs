@@ -12,6 +12,8 @@ const BYTES_MAX: usize = 64 << 20;
 /// A single change up to this size is copied into a ring buffer. Keeping its allocations until they have left the
 /// CPU's caches would cost almost as much as the write itself.
 const PACKED_BYTES_MAX: usize = 512;
+/// A watch looks at this many changes at a time. The state machine waits meanwhile.
+const SKIPPED_CHANGES_MAX: usize = 1_024;
 
 /// The recent changes of a store.
 #[derive(Debug, Default)]
@@ -75,8 +77,10 @@ pub(super) struct Entry {
 /// The result of [`Feed::after`].
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Update {
-    /// The next entry that has changes.
+    /// The next entry that may have changes with the prefix.
     Entry(Arc<Entry>),
+    /// No entry up to this index has any.
+    Skipped(u64),
     /// Some changes after the requested entry are missing. The feed has all changes after this index.
     Missed(u64),
 }
@@ -126,26 +130,28 @@ impl Feed {
     }
 
     /// Waits for the next changes after the entry at `index`.
-    pub(super) async fn after(&self, index: u64) -> Update {
+    pub(super) async fn after(&self, index: u64, prefix: &[u8]) -> Update {
         loop {
             let notified = self.updated.notified();
             tokio::pin!(notified);
             notified.as_mut().enable();
-            if let Some(update) = self.next(index) {
+            if let Some(update) = self.next(index, prefix) {
                 return update;
             }
             notified.await;
         }
     }
 
-    fn next(&self, index: u64) -> Option<Update> {
+    fn next(&self, index: u64, prefix: &[u8]) -> Option<Update> {
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         if index < recent.complete_after {
             return Some(Update::Missed(recent.complete_after));
         }
         let next = recent.entries.partition_point(|slot| slot.index() <= index);
         recent.is_awaited |= next == recent.entries.len();
-        recent.entry(next).map(Update::Entry)
+        // A quiet watch must get ahead faster than the busy ones with which it shares a thread.
+        let skipped = recent.skip(next, prefix).map(Update::Skipped);
+        skipped.or_else(|| recent.entry(next).map(Update::Entry))
     }
 
     /// Returns the difference between this node and the leader, if the last comparison found one.
@@ -184,6 +190,29 @@ impl RecentChanges {
         }
         self.ring.extend(&key[..]);
         self.ring.extend(value.as_deref().unwrap_or_default());
+    }
+
+    /// Returns the index of the last of the entries from `position` on that have no key with the prefix.
+    fn skip(&self, position: usize, prefix: &[u8]) -> Option<u64> {
+        let mut looked_at = 0;
+        let is_skipped = |slot: &&Slot| match slot {
+            Slot::Shared(entry) => {
+                looked_at += entry.changes.len();
+                looked_at <= SKIPPED_CHANGES_MAX
+                    && !entry.changes.iter().any(|change| change.key.starts_with(prefix))
+            }
+            Slot::Packed { start, key_bytes, .. } => {
+                looked_at += 1;
+                let start = start.wrapping_sub(self.ring_start);
+                let begin = self.ring.range(start..start + prefix.len().min(*key_bytes));
+                looked_at <= SKIPPED_CHANGES_MAX && !begin.eq(prefix)
+            }
+        };
+        self.entries
+            .range(position..)
+            .take_while(is_skipped)
+            .last()
+            .map(Slot::index)
     }
 
     fn entry(&mut self, position: usize) -> Option<Arc<Entry>> {
@@ -264,12 +293,12 @@ mod tests {
     fn feed_returns_the_latest_changes_after_its_ring_has_wrapped() {
         let (feed, last) = (Feed::default(), 100_000);
         (1..=last).for_each(|index| feed.handle(&Heard::Changes(&changes(index))));
-        let Some(Update::Missed(complete_after)) = feed.next(0) else {
+        let Some(Update::Missed(complete_after)) = feed.next(0, b"") else {
             panic!("nothing was dropped")
         };
         let mut count = 0;
         for index in complete_after..last {
-            let Some(Update::Entry(entry)) = feed.next(index) else {
+            let Some(Update::Entry(entry)) = feed.next(index, b"") else {
                 panic!("nothing follows {index}")
             };
             assert_eq!((entry.index, &entry.changes), (index + 1, &changes(index + 1)));
@@ -284,7 +313,27 @@ mod tests {
             (CHANGES_MAX - 1..=CHANGES_MAX).contains(&count),
             "{count} are kept"
         );
-        assert_eq!(feed.next(last), None);
+        assert_eq!(feed.next(last, b""), None);
+    }
+
+    #[test]
+    fn quiet_watch_passes_many_entries_in_one_step_and_misses_none() {
+        let wanted = (7_000..10_000)
+            .find(|index| !changes(*index)[0].key.is_empty())
+            .unwrap();
+        let (feed, prefix) = (Feed::default(), wanted.to_le_bytes());
+        (1..=10_000).for_each(|index| feed.handle(&Heard::Changes(&changes(index))));
+        let (mut index, mut found, mut steps) = (0, Vec::new(), 0);
+        while let Some(update) = feed.next(index, &prefix) {
+            steps += 1;
+            index = match update {
+                Update::Entry(entry) => *found.push_mut(entry.index),
+                Update::Skipped(upto) => upto,
+                Update::Missed(_) => panic!("nothing was dropped"),
+            };
+        }
+        assert_eq!((index, found), (10_000, vec![wanted]));
+        assert!(steps < 20, "{steps} steps");
     }
 
     #[test]
@@ -297,7 +346,7 @@ mod tests {
         }
         let count = feed.recent.lock().unwrap().changes;
         assert!((50..=BYTES_MAX >> 20).contains(&count), "{count} are kept");
-        assert!(matches!(feed.next(1), Some(Update::Missed(_))));
-        assert!(matches!(feed.next(99), Some(Update::Entry(_))));
+        assert!(matches!(feed.next(1, b""), Some(Update::Missed(_))));
+        assert!(matches!(feed.next(99, b""), Some(Update::Entry(_))));
     }
 }

@@ -4,6 +4,7 @@
 //! Websites cannot control a local node, because the server checks `Host` and refuses a foreign `Origin`, and
 //! browsers send a preflight request before every request that changes something.
 
+mod binary;
 mod change_event;
 mod conditions;
 mod history;
@@ -13,6 +14,7 @@ mod memory;
 mod metrics;
 pub(super) mod monitor;
 mod operators;
+mod parameters;
 mod state;
 mod tape;
 mod watch;

@@ -281,3 +281,58 @@ fn unknown_path_or_method_gets_an_error_text() {
         assert!(response.header("allow").contains("GET"));
     }
 }
+
+#[test]
+fn keys_and_values_that_are_not_text_are_exact_on_every_route() {
+    let cluster = Servers::start(|_| {});
+    let mut watch = watch(&cluster, 0, "prefix=%FF%01");
+    let keys: Vec<_> = (0..1_100_u16)
+        .map(|number| [&[0xff][..], &number.to_be_bytes()].concat())
+        .collect();
+    let mut write = redis::cmd("MSET");
+    keys.iter().for_each(|key| _ = write.arg(key).arg(key));
+    let mut client = cluster.redis(0);
+    std::io::Write::write_all(&mut client.0, &write.arg("日本").arg("text").get_packed_command()).unwrap();
+    assert_eq!(client.answer(), "+OK");
+
+    let page = |after: &str| {
+        let after = after.replace('\u{fffd}', "%EF%BF%BD");
+        serde_json::from_str::<serde_json::Value>(
+            &cluster.http(0, &format!("GET /v1/keys?after={after}")).text,
+        )
+        .unwrap()
+    };
+    let first = page("");
+    let second = page(first["after"].as_str().unwrap());
+    assert!(second["after"].is_null());
+    let listed: Vec<_> = [first, second]
+        .iter()
+        .flat_map(|page| page["keys"].as_array().unwrap().clone())
+        .collect();
+    let marked = (0..1_100).map(|number| format!("\u{fffd}hex:ff{number:04x}"));
+    assert_eq!(
+        listed,
+        ["日本".to_owned()].into_iter().chain(marked).collect::<Vec<_>>()
+    );
+    for key in ["%FF%00%07", "%EF%BF%BDhex:ff0007"] {
+        assert_eq!(cluster.http(1, &format!("GET /v1/keys/{key}")).body, keys[7]);
+    }
+    watch.until("data: [{\"key\":\"\u{fffd}hex:ff0100\",\"value\":\"\u{fffd}hex:ff0100\"}");
+}
+
+#[test]
+fn misspelt_parameter_is_named_in_a_warning_and_the_request_works() {
+    let cluster = Servers::start(|_| {});
+    let response = cluster.http(0, "PUT /v1/keys/x?t%22l%0A=5&ttl=60\n\n1");
+    assert_eq!(
+        response.assert_status(204).header("warning"),
+        "299 - \"the parameter t%22l%0A is unknown, and is ignored: this request takes ttl\""
+    );
+    let response = cluster.http(0, "GET /v1/keys?after=a&prefx=y");
+    assert!(
+        response
+            .assert_contains("\"x\"")
+            .header("warning")
+            .contains("prefx")
+    );
+}

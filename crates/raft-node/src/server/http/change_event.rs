@@ -1,6 +1,7 @@
 //! Encodes the changes of an entry as a server-sent event, chunk by chunk.
 
 use crate::server::feed::Entry;
+use crate::server::http::binary;
 use std::sync::{Arc, Weak};
 
 /// A chunk ends once it has this size.
@@ -14,12 +15,13 @@ const ESCAPE_PART_BYTES: usize = 2 << 10;
 /// are. If the feed drops the entry meanwhile, the last item is an error.
 pub(super) struct ChangeEvent<'a> {
     entry: Weak<Entry>,
-    prefix: &'a str,
+    prefix: &'a [u8],
     /// The position of the current change in the entry. `None` when the event is complete.
     change: Option<usize>,
     field: Field,
     /// The number of bytes of the field that are encoded.
     offset: usize,
+    is_binary: bool,
     has_begun: bool,
 }
 
@@ -33,13 +35,14 @@ impl<'a> ChangeEvent<'a> {
         clippy::needless_pass_by_value,
         reason = "the caller must not keep the entry alive"
     )]
-    pub(super) fn new(entry: Arc<Entry>, prefix: &'a str) -> Self {
+    pub(super) fn new(entry: Arc<Entry>, prefix: &'a [u8]) -> Self {
         Self {
             change: next_match(&entry, 0, prefix),
             entry: Arc::downgrade(&entry),
             prefix,
             field: Field::Key,
             offset: 0,
+            is_binary: false,
             has_begun: false,
         }
     }
@@ -56,9 +59,18 @@ impl<'a> ChangeEvent<'a> {
             }
         };
         if self.offset == 0 {
+            self.is_binary = binary::as_text(bytes).is_none();
             out.push_str(opening);
+            out.push_str(if self.is_binary { binary::MARK } else { "" });
         }
-        self.offset += escape_part(&bytes[self.offset..], out);
+        let rest = &bytes[self.offset..];
+        self.offset += if self.is_binary {
+            let part = &rest[..rest.len().min(ESCAPE_PART_BYTES)];
+            binary::push_hex(part, out);
+            part.len()
+        } else {
+            escape_part(rest, out)
+        };
         if self.offset == bytes.len() {
             out.push('"');
             self.offset = 0;
@@ -95,11 +107,11 @@ impl Iterator for ChangeEvent<'_> {
     }
 }
 
-fn next_match(entry: &Entry, from: usize, prefix: &str) -> Option<usize> {
-    (from..entry.changes.len()).find(|position| entry.changes[*position].key.starts_with(prefix.as_bytes()))
+fn next_match(entry: &Entry, from: usize, prefix: &[u8]) -> Option<usize> {
+    (from..entry.changes.len()).find(|position| entry.changes[*position].key.starts_with(prefix))
 }
 
-/// Appends the start of `bytes` as the inside of a JSON string. Returns the number of bytes that it took.
+/// Appends the start of `bytes`, which are UTF-8, as the inside of a JSON string. Returns the number of bytes that it took.
 fn escape_part(bytes: &[u8], out: &mut String) -> usize {
     let end = bytes.len().min(ESCAPE_PART_BYTES);
     // Do not split a character. It has up to three continuation bytes.
@@ -133,34 +145,36 @@ mod tests {
 
     #[test]
     fn large_event_is_sent_in_small_chunks_that_add_up_to_its_json() {
-        let large = ["é\"€\n😀".as_bytes(), &[0x80; 5], &[0xf0, 0x9f, 0]]
-            .concat()
-            .repeat(9_000);
+        let (large, not_text) = ("é\"€\n😀".repeat(9_000), [0xf0, 0x9f, 0].repeat(9_000));
         let entry = entry(&[
-            (b"a", Some(&large)),
+            (b"a", Some(large.as_bytes())),
+            (b"a\xff", Some(&not_text)),
             (b"b", None),
             (b"ab", None),
             (b"ac", Some(b"")),
         ]);
-        let chunks: Vec<_> = ChangeEvent::new(entry.clone(), "a").map(Result::unwrap).collect();
+        let chunks: Vec<_> = ChangeEvent::new(entry.clone(), b"a")
+            .map(Result::unwrap)
+            .collect();
         assert!(
             chunks
                 .iter()
                 .all(|chunk| chunk.len() < CHUNK_BYTES + 7 * ESCAPE_PART_BYTES)
         );
         let data = json!([
-            { "key": "a", "value": String::from_utf8_lossy(&large) },
+            { "key": "a", "value": large },
+            { "key": "\u{fffd}hex:61ff", "value": format!("\u{fffd}hex:{}", "f09f00".repeat(9_000)) },
             { "key": "ab", "value": null },
             { "key": "ac", "value": "" },
         ]);
         assert!(chunks.concat() == format!("event: change\nid: 7\ndata: {data}\n\n"));
-        assert_eq!(ChangeEvent::new(entry, "c").count(), 0);
+        assert_eq!(ChangeEvent::new(entry, b"c").count(), 0);
     }
 
     #[test]
     fn slow_watch_does_not_keep_a_dropped_entry_in_memory() {
         let entry = entry(&[(b"a", Some(&vec![b'x'; 1 << 20]))]);
-        let mut event = ChangeEvent::new(entry.clone(), "");
+        let mut event = ChangeEvent::new(entry.clone(), b"");
         assert!(event.next().unwrap().is_ok());
         drop(entry);
         assert!(event.next().unwrap().is_err());

@@ -3,10 +3,10 @@
 use crate::kv::{ID_WAS_USED, KeyValue, Reply, Request, Watched};
 use crate::server::http::conditions::{Conditions, Tags};
 use crate::server::http::memory::Upload;
-use crate::server::http::{ApiState, Failure, bad_request};
-use axum::extract::{Path, Query, State};
+use crate::server::http::{ApiState, Failure, bad_request, binary, parameters};
+use axum::extract::{Query, State};
 use axum::http::header::{CONTENT_RANGE, CONTENT_TYPE, ETAG, IF_MATCH};
-use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use serde_json::json;
@@ -26,11 +26,16 @@ fn tag(version: u64) -> (HeaderName, HeaderValue) {
     (ETAG, tag.unwrap_or_else(|_| HeaderValue::from_static("\"0\"")))
 }
 
+fn key_of(uri: &Uri) -> Vec<u8> {
+    binary::from_address(uri.path().strip_prefix("/v1/keys/").unwrap_or_default())
+}
+
 pub(super) async fn get_key(
     State(api): State<ApiState>,
-    Path(key): Path<String>,
+    uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
+    let key = key_of(&uri);
     let conditions = Conditions::parse(&headers)?;
     let (value, version) = read(&api, &key).await?.ok_or_else(|| not_found(&key))?;
     if !conditions.passes_if_match(Some(version)) {
@@ -45,9 +50,9 @@ pub(super) async fn get_key(
 }
 
 /// Returns the value of a key and its version.
-async fn read(api: &ApiState, key: &str) -> Result<Option<(crate::kv::Value, u64)>, Failure> {
+async fn read(api: &ApiState, key: &[u8]) -> Result<Option<(crate::kv::Value, u64)>, Failure> {
     let key = key.to_owned();
-    let read = move |store: &KeyValue| store.shared_value(key.as_bytes());
+    let read = move |store: &KeyValue| store.shared_value(&key);
     Ok(api.requests.read(read).await?)
 }
 
@@ -56,7 +61,7 @@ async fn read(api: &ApiState, key: &str) -> Result<Option<(crate::kv::Value, u64
 async fn change(
     api: &ApiState,
     headers: &HeaderMap,
-    key: &str,
+    key: &[u8],
     commands: &[Vec<&[u8]>],
 ) -> Result<Vec<Reply>, Failure> {
     let conditions = Conditions::parse(headers)?;
@@ -87,7 +92,7 @@ async fn change(
 async fn read_and_change(
     api: &ApiState,
     conditions: &Conditions,
-    key: &str,
+    key: &[u8],
     commands: &[Vec<&[u8]>],
 ) -> Result<Vec<Reply>, Failure> {
     for _ in 0..ATTEMPTS {
@@ -99,7 +104,7 @@ async fn read_and_change(
             return Ok(replies);
         }
     }
-    let text = format!("other clients keep changing {key}: try again");
+    let text = format!("other clients keep changing {}: try again", binary::to_text(key));
     Err(Failure(StatusCode::SERVICE_UNAVAILABLE, text))
 }
 
@@ -108,14 +113,11 @@ async fn read_and_change(
 async fn submit(
     api: &ApiState,
     id: Option<&[u8]>,
-    key: &str,
+    key: &[u8],
     version: Option<u64>,
     commands: &[Vec<&[u8]>],
 ) -> Result<Option<Vec<Reply>>, Failure> {
-    let watched = version.map(|version| Watched {
-        key: key.as_bytes(),
-        version,
-    });
+    let watched = version.map(|version| Watched { key, version });
     let mut request = Request::Transaction {
         watched: watched.into_iter().collect(),
         commands: commands.to_vec(),
@@ -148,12 +150,15 @@ fn refused(text: &str) -> Failure {
     }
 }
 
-fn not_found(key: &str) -> Failure {
-    Failure(StatusCode::NOT_FOUND, format!("there is no key {key}"))
+fn not_found(key: &[u8]) -> Failure {
+    Failure(
+        StatusCode::NOT_FOUND,
+        format!("there is no key {}", binary::to_text(key)),
+    )
 }
 
-fn has_changed(key: &str) -> Failure {
-    let text = format!("{key} has changed since you read it");
+fn has_changed(key: &[u8]) -> Failure {
+    let text = format!("{} has changed since you read it", binary::to_text(key));
     Failure(StatusCode::PRECONDITION_FAILED, text)
 }
 
@@ -165,7 +170,7 @@ pub(super) struct TtlParams {
 
 pub(super) async fn set_key(
     State(api): State<ApiState>,
-    Path(key): Path<String>,
+    uri: Uri,
     Query(TtlParams { ttl }): Query<TtlParams>,
     headers: HeaderMap,
     Upload(value): Upload,
@@ -175,8 +180,9 @@ pub(super) async fn set_key(
             "PUT replaces the whole value: send it without Content-Range",
         ));
     }
+    let key = key_of(&uri);
     let ttl = ttl.map(|ttl| ttl.to_string());
-    let mut command = vec![&b"SET"[..], key.as_bytes(), &value];
+    let mut command = vec![&b"SET"[..], &key, &value];
     if let Some(ttl) = &ttl {
         command.extend([&b"EX"[..], ttl.as_bytes()]);
     }
@@ -184,7 +190,7 @@ pub(super) async fn set_key(
         // A missing key has no tag, so it fits none.
         command.push(b"XX");
     }
-    let commands = [command, vec![b"VERSION", key.as_bytes()]];
+    let commands = [command, vec![b"VERSION", &key]];
     match change(&api, &headers, &key, &commands).await?[..] {
         [Reply::Word(_), Reply::Number(version)] => {
             Ok((StatusCode::NO_CONTENT, [tag(version.unsigned_abs())]).into_response())
@@ -195,30 +201,21 @@ pub(super) async fn set_key(
 
 pub(super) async fn delete_key(
     State(api): State<ApiState>,
-    Path(key): Path<String>,
+    uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
-    match change(&api, &headers, &key, &[vec![b"DEL", key.as_bytes()]]).await?[..] {
+    let key = key_of(&uri);
+    match change(&api, &headers, &key, &[vec![b"DEL", &key]]).await?[..] {
         [Reply::Number(0)] => Err(not_found(&key)),
         _ => Ok(StatusCode::NO_CONTENT.into_response()),
     }
 }
 
-#[derive(Deserialize)]
-pub(super) struct PageParams {
-    #[serde(default)]
-    prefix: String,
-    #[serde(default)]
-    after: String,
-}
-
-pub(super) async fn list(
-    State(api): State<ApiState>,
-    Query(PageParams { prefix, after }): Query<PageParams>,
-) -> Result<Response, Failure> {
+pub(super) async fn list(State(api): State<ApiState>, uri: Uri) -> Result<Response, Failure> {
+    let (prefix, after) = (parameters::key(&uri, "prefix"), parameters::key(&uri, "after"));
     let read = move |store: &KeyValue| {
         let (mut keys, mut bytes) = (Vec::new(), 0);
-        for key in store.shared_keys(prefix.as_bytes(), after.as_bytes()) {
+        for key in store.shared_keys(&prefix, &after) {
             bytes += key.len();
             keys.push(key.clone());
             if keys.len() == PAGE_KEYS || bytes >= PAGE_BYTES {
@@ -230,7 +227,7 @@ pub(super) async fn list(
     let (keys, bytes, index) = api.requests.read(read).await?;
     // JSON needs six bytes for a control character.
     let reservation = api.downloads.reserve(6 * bytes).await?;
-    let keys: Vec<_> = keys.iter().map(|key| String::from_utf8_lossy(key)).collect();
+    let keys: Vec<_> = keys.iter().map(|key| binary::to_text(key)).collect();
     let after = keys
         .last()
         .filter(|_| keys.len() == PAGE_KEYS || bytes >= PAGE_BYTES);

@@ -5,12 +5,12 @@ use crate::kv::KeyValue;
 use crate::server::clients::RESERVED_HTTP_SLOTS;
 use crate::server::feed::Update;
 use crate::server::http::change_event::ChangeEvent;
-use crate::server::http::{ApiState, Failure, bad_request, too_many_clients};
+use crate::server::http::{ApiState, Failure, bad_request, parameters, too_many_clients};
 use crate::server::requests::Requests;
 use axum::body::Body;
 use axum::extract::{Query, State};
-use axum::http::HeaderMap;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::http::{HeaderMap, Uri};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use std::sync::Arc;
@@ -52,8 +52,6 @@ impl Monitor {
 
 #[derive(Deserialize)]
 pub(super) struct WatchParams {
-    #[serde(default)]
-    prefix: String,
     /// Send the changes after this entry. The header `Last-Event-ID`, which browsers send when they
     /// reconnect, takes precedence. If both are missing, only new changes are sent.
     after: Option<u64>,
@@ -61,7 +59,8 @@ pub(super) struct WatchParams {
 
 pub(super) async fn watch(
     State(api): State<ApiState>,
-    Query(WatchParams { prefix, after }): Query<WatchParams>,
+    Query(WatchParams { after }): Query<WatchParams>,
+    uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
     let resumed = headers.get("last-event-id");
@@ -84,7 +83,7 @@ pub(super) async fn watch(
         (from, position(from))
     };
     let headers = [(CONTENT_TYPE, "text/event-stream"), (CACHE_CONTROL, "no-cache")];
-    let events = events(api, failure, prefix, index, first);
+    let events = events(api, failure, parameters::key(&uri, "prefix"), index, first);
     Ok((headers, Body::from_stream(events)).into_response())
 }
 
@@ -92,7 +91,7 @@ pub(super) async fn watch(
 fn events(
     api: ApiState,
     mut failure: Receiver<String>,
-    prefix: String,
+    prefix: Vec<u8>,
     mut index: u64,
     first: String,
 ) -> impl futures_core::Stream<Item = Result<String, &'static str>> {
@@ -106,7 +105,7 @@ fn events(
             let wake = tokio::select! {
                 biased;
                 _ = failure.changed() => WakeReason::Failure,
-                update = api.feed.after(index) => WakeReason::Update(update),
+                update = api.feed.after(index, &prefix) => WakeReason::Update(update),
                 () = &mut keep_alive => WakeReason::KeepAlive,
             };
             match wake {
@@ -119,6 +118,7 @@ fn events(
                     index = next;
                     yield Ok(missed(index));
                 }
+                WakeReason::Update(Update::Skipped(upto)) => index = upto,
                 WakeReason::Update(Update::Entry(entry)) => {
                     index = entry.index;
                     for (number, chunk) in ChangeEvent::new(entry, &prefix).enumerate() {
