@@ -77,16 +77,18 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     Ok(Outcome::Success)
 }
 
-/// Reads all sources, and explains which one it returns. Only one store is in memory at a time.
+/// Reads all sources, and explains which one it returns. Only one store is in memory at a time, besides those
+/// from pipes, which cannot be read again.
 fn read_best(paths: &[PathBuf]) -> Result<Option<(Source, KeyValue)>, Error> {
     if let [path] = paths {
         return read(path, note).map(Some);
     }
-    let mut sources = Vec::new();
+    let (mut sources, mut piped) = (Vec::new(), Vec::new());
     for path in paths {
         match read(path, note) {
-            Ok((source, _)) => {
+            Ok((source, store)) => {
                 say!("{}: {}", path.display(), describe_summary(&source.summary));
+                piped.push((!source.is_disk && !path.is_file()).then_some(store));
                 sources.push(source);
             }
             Err(unusable @ Error::Results { .. }) => say!("Skipped {unusable}."),
@@ -95,17 +97,21 @@ fn read_best(paths: &[PathBuf]) -> Result<Option<(Source, KeyValue)>, Error> {
         }
     }
     let summaries: Vec<_> = sources.iter().map(|source| source.summary).collect();
-    let best: Vec<_> = choose(&summaries).into_iter().map(|at| &sources[at]).collect();
+    let best = choose(&summaries);
     match best[..] {
         [] => Err(Error::Usage(
             "none of the sources can be used: look for other disks and backups".to_owned(),
         )),
         [best] => {
-            explain_choice(best, &summaries);
-            read(&best.path, |_| ()).map(Some)
+            let (source, store) = (sources.swap_remove(best), piped.into_iter().nth(best).flatten());
+            explain_choice(&source, &summaries);
+            match store {
+                Some(store) => Ok(Some((source, store))),
+                None => read(&source.path, |_| ()).map(Some),
+            }
         }
         _ => {
-            explain_no_choice(&best);
+            explain_no_choice(&best.iter().map(|at| &sources[*at]).collect::<Vec<_>>());
             Ok(None)
         }
     }

@@ -423,3 +423,28 @@ fn salvage_never_replaces_a_file_of_a_node() {
     }
     assert_done(&cluster.run_offline("salvage node-1 node-1/snapshot-1.raft"));
 }
+
+#[cfg(unix)]
+#[test]
+fn salvage_chooses_a_backup_from_a_pipe() {
+    let mut cluster = Cluster::start("salvage-pipe", 1);
+    for (key, file) in [("x", "early.raft"), ("y", "late.raft")] {
+        assert_done(&cluster.run(&format!("shell set {key} 1")));
+        assert_done(&cluster.run(&format!("backup {file}")));
+    }
+    cluster.kill(1);
+    let mut salvage = std::process::Command::new(env!("CARGO_BIN_EXE_raftarium"));
+    salvage
+        .args(["salvage", "/dev/stdin", "early.raft", "best.raft"])
+        .current_dir(&cluster.directory);
+    let mut salvage = salvage.stdin(Stdio::piped()).spawn().unwrap();
+    let late = fs::read(cluster.directory.join("late.raft")).unwrap();
+    salvage.stdin.take().unwrap().write_all(&late).unwrap();
+    assert!(salvage.wait().unwrap().success());
+    assert!(
+        cluster
+            .run_offline("backup --verify best.raft")
+            .out
+            .contains("2 keys")
+    );
+}
