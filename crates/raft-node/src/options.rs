@@ -4,9 +4,6 @@ use crate::Member;
 use raft::{ClusterId, Config, Configuration, ConfigurationError, NodeId};
 use std::time::Duration;
 
-/// The odd byte tells the default from a setting of 64 MiB, which is a fixed interval.
-pub(crate) const DEFAULT_SNAPSHOT_BYTES: u64 = (64 << 20) + 1;
-
 /// The settings with which [`Node::start`](crate::Node::start) starts a node.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -31,8 +28,7 @@ pub struct Options {
     /// The node takes a snapshot when the entries applied since the last snapshot have at least this total
     /// size, in bytes.
     ///
-    /// The default, 64 MiB and one byte, is only a minimum: the interval is an eighth of the latest snapshot, and up
-    /// to half of it while the state grows. With any other value, or a durable state machine, the interval is fixed.
+    /// The default is [`Options::ADAPTIVE_SNAPSHOT_BYTES`]. With any other value, the interval is fixed.
     pub snapshot_bytes: u64,
     /// After a snapshot, the log keeps at most this number of entries that the snapshot already contains, for
     /// followers that are slightly behind. Entries that the previous snapshot contains, too, are always
@@ -55,6 +51,11 @@ pub struct Options {
 }
 
 impl Options {
+    /// As [`snapshot_bytes`](Self::snapshot_bytes), lets the node choose the interval: an eighth of the latest snapshot,
+    /// up to half of it while the state grows, and at least 64 MiB. A durable state machine gets 64 MiB.
+    // Programs compute with the default, and set exactly 64 MiB for a fixed interval, so it can be no other number.
+    pub const ADAPTIVE_SNAPSHOT_BYTES: u64 = (64 << 20) + 1;
+
     /// Creates the default settings for the node `id` of a cluster with these first members.
     ///
     /// Five settings differ from [`Config::new`]: `forward_proposals` and `combine_commit_notices` are on, `events`
@@ -78,7 +79,7 @@ impl Options {
             addresses: Vec::new(),
             service: String::new(),
             version: 1,
-            snapshot_bytes: DEFAULT_SNAPSHOT_BYTES,
+            snapshot_bytes: Self::ADAPTIVE_SNAPSHOT_BYTES,
             kept_entries: 10_000,
             requests_max: 65_536,
             tape_bytes: 0,

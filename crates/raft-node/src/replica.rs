@@ -103,6 +103,10 @@ impl<M: StateMachine> Replica<M> {
         }
     }
 
+    pub(crate) fn replayed(&self, bytes: u64, setting: u64) {
+        self.interval.replayed(bytes, setting);
+    }
+
     fn has_applied(&self, index: Index) -> bool {
         self.skips_upto >= index
     }

@@ -22,6 +22,8 @@ pub(crate) struct Machine<M> {
     pub(crate) snapshot_bytes: u64,
     /// The size of the entries applied since the last snapshot.
     pub(crate) bytes: u64,
+    /// The last entry that the log had at the start.
+    pub(crate) replays_upto: Index,
     /// Set when the node has ended and no client waits for an answer. The remaining entries are then left for
     /// the next start.
     pub(crate) should_stop: Arc<AtomicBool>,
@@ -148,6 +150,9 @@ impl<M: StateMachine> Machine<M> {
         self.replica.members.set_applied(self.replica.last_command);
         self.replica.set_clock();
         self.bytes += entries.bytes();
+        if self.upto < self.replays_upto {
+            self.replica.replayed(self.bytes, self.snapshot_bytes);
+        }
         self.metrics.applied.fetch_add(entries.len(), Ordering::Relaxed);
         Ok(upto)
     }

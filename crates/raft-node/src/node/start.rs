@@ -91,6 +91,7 @@ impl<M: StateMachine> Node<M> {
             events: events.clone(),
             snapshot_bytes: options.snapshot_bytes,
             bytes: 0,
+            replays_upto: protocol.log().last().index,
             should_stop: should_stop.clone(),
             upto: applied,
             unconfirmed,

@@ -3,8 +3,7 @@
 //! With a fixed interval, filling a store writes an amount that is quadratic in its size. But a long interval costs
 //! disk space and restart time, so it is longest only while the state grows.
 
-use crate::Frozen;
-use crate::options::DEFAULT_SNAPSHOT_BYTES;
+use crate::{Frozen, Options};
 use std::io::{self, Write};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -21,7 +20,7 @@ pub(super) struct SnapshotInterval {
 impl SnapshotInterval {
     /// `setting` is [`Options::snapshot_bytes`](crate::Options::snapshot_bytes).
     pub(super) fn bytes(&self, setting: u64) -> u64 {
-        if setting != DEFAULT_SNAPSHOT_BYTES {
+        if setting != Options::ADAPTIVE_SNAPSHOT_BYTES {
             return setting;
         }
         let latest = self.latest_bytes.load(Ordering::Relaxed);
@@ -33,6 +32,14 @@ impl SnapshotInterval {
     pub(super) fn restored(&self, bytes: u64) {
         self.latest_bytes.store(bytes, Ordering::Relaxed);
         self.growth_bytes.store(0, Ordering::Relaxed);
+    }
+
+    /// A start has applied this much of the log again. If that is more than an interval, the state was growing before
+    /// the restart, and a snapshot would need room that the node did not need then.
+    pub(super) fn replayed(&self, bytes: u64, setting: u64) {
+        if bytes >= self.bytes(setting) {
+            self.growth_bytes.store(u64::MAX, Ordering::Relaxed);
+        }
     }
 
     /// Notes the size of `frozen` once it has been written.
@@ -70,7 +77,7 @@ mod tests {
     use super::*;
     use crate::replica::{Replica, RestoreMode};
     use crate::storage::SnapshotReader;
-    use crate::{Command, Configuration, Index, NodeId, Options, StateMachine};
+    use crate::{Command, Configuration, Index, NodeId, StateMachine};
     use raft::{LogId, Snapshot};
 
     #[derive(Default)]
@@ -127,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn interval_follows_a_restored_snapshot() {
+    fn interval_follows_a_restored_snapshot_and_the_log_after_it() {
         let (mut replica, mut data) = (Replica::offline(Zeros::default()), Vec::new());
         replica.freeze()(&mut data).unwrap();
         let mut reader = SnapshotReader {
@@ -140,6 +147,10 @@ mod tests {
         };
         replica.restore(&mut reader, RestoreMode::Offline).unwrap();
         assert_eq!(default_interval_mib(&replica), 500);
+        replica.replayed(499 << 20, Options::ADAPTIVE_SNAPSHOT_BYTES);
+        assert_eq!(default_interval_mib(&replica), 500);
+        replica.replayed(600 << 20, Options::ADAPTIVE_SNAPSHOT_BYTES);
+        assert_eq!(default_interval_mib(&replica), 2_000);
     }
 
     #[test]
