@@ -1,9 +1,11 @@
 //! Announcements in the log: a member's details, or the identity of the cluster.
 
 use crate::Member;
+use crate::clock::Timeline;
+use crate::clock::wall::Offsets;
 use crate::entry::{Body, LoggedRequest, read_number, write_number};
 use crate::members::Identity;
-use raft::{Entries, Index, NodeId, Payload};
+use raft::{Entries, Index, NodeId, Payload, Term};
 
 /// No node has this id. Its announcement holds the cluster's identity, so that earlier versions, which know no
 /// identity, apply it and keep it in their snapshots.
@@ -15,6 +17,8 @@ pub(crate) struct Announcement {
     pub(crate) member: Member,
     /// The [`Identity::cluster`] that the node had applied. `None` if it runs a version without the handshake.
     pub(crate) cluster: Option<u64>,
+    /// Only with the identity.
+    pub(crate) timeline: Option<Timeline>,
 }
 
 impl Announcement {
@@ -24,6 +28,7 @@ impl Announcement {
             node,
             member: Member::at(address),
             cluster: None,
+            timeline: None,
         }
     }
 
@@ -37,6 +42,7 @@ impl Announcement {
             node: CLUSTER_IDENTITY_NODE,
             member,
             cluster: None,
+            timeline: None,
         }
     }
 
@@ -72,7 +78,16 @@ impl Announcement {
         write_number(u64::from(member.version), &mut bytes);
         write_number(member.applied.0, &mut bytes);
         // Earlier versions ignore what follows.
-        bytes.extend(self.cluster.iter().flat_map(|cluster| cluster.to_le_bytes()));
+        let mut numbers = Vec::from_iter(self.cluster);
+        if let Some(Timeline {
+            term,
+            offsets: Some(Offsets { max_ms, date_ms }),
+        }) = self.timeline
+        {
+            numbers.resize(1, 0);
+            numbers.extend([term.0, max_ms.cast_unsigned(), date_ms.cast_unsigned()]);
+        }
+        bytes.extend(numbers.into_iter().flat_map(u64::to_le_bytes));
         bytes
     }
 
@@ -93,10 +108,19 @@ impl Announcement {
             version: u32::try_from(read_number(&mut rest)?).ok()?,
             applied: Index(read_number(&mut rest)?),
         };
+        let (numbers, _) = rest.as_chunks();
+        let timeline = numbers.first_chunk().map(|[_, term, max_ms, date_ms]| Timeline {
+            term: Term(u64::from_le_bytes(*term)),
+            offsets: Some(Offsets {
+                max_ms: i64::from_le_bytes(*max_ms),
+                date_ms: i64::from_le_bytes(*date_ms),
+            }),
+        });
         Some(Self {
             node: NodeId(u32::from_le_bytes(*node)),
             member,
-            cluster: rest.first_chunk().copied().map(u64::from_le_bytes),
+            cluster: numbers.first().copied().map(u64::from_le_bytes),
+            timeline,
         })
     }
 }
@@ -119,9 +143,17 @@ mod tests {
             node: NodeId(4),
             member,
             cluster: None,
+            timeline: None,
         };
         let new = Announcement {
             cluster: Some(7),
+            timeline: Some(Timeline {
+                term: Term(3),
+                offsets: Some(Offsets {
+                    max_ms: 10,
+                    date_ms: -5_800,
+                }),
+            }),
             ..old.clone()
         };
         let bytes = old.encode();

@@ -1,205 +1,257 @@
-//! The time that a node gives to new log entries.
+//! The time of the log, as a node knows it.
+//!
+//! Each leader begins a *timeline*: it goes on from the log's time by its monotonic clock, and stamps its entries with
+//! that. Other nodes know a timeline from its entries and from hellos, so always a little late, and a new one never
+//! begins ahead of the one before. So two stamps differ by no more than the true time between them, and no lifetime
+//! ends early. Wall clocks only count the time in which no node was running, and convert dates: see [`wall`].
+
+pub(crate) mod wall;
 
 use crate::host::Host;
 use crate::mutex::lock;
-use raft::NodeId;
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use raft::Term;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
+use wall::{Offsets, WallClocks};
 
-/// This part of the time since the latest entry is left out while the log is ahead of the clocks. So the log's
-/// time passes almost normally, and still returns to the time of the clocks.
-const SLOWDOWN_DIVISOR: u32 = 64;
-/// Two clocks that differ by no more than this agree.
-pub(crate) const CLOCK_TOLERANCE: Duration = Duration::from_secs(2);
-/// A smaller difference to a peer's clock may be only the delay of its message.
-#[cfg(feature = "server")]
-const MESSAGE_DELAY: Duration = Duration::from_millis(100);
+/// The timeline of the latest entry. It is part of the replicated state.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Timeline {
+    pub(crate) term: Term,
+    /// `None` if an earlier version led the term, which stamped entries with its wall clock.
+    pub(crate) offsets: Option<Offsets>,
+}
 
-/// A clock that one wrong machine cannot move, and that is never behind the log.
-///
-/// It shows the time of this machine while that agrees with a majority of the voters, and otherwise theirs. The
-/// log can still be ahead, if a majority was once wrong. Its time never goes back, so it would stand still, and
-/// no key would expire. The clock then goes on from the log's time. Clones share their state.
+/// A time since 1970, and when it was read.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Reading {
+    pub(crate) time: Duration,
+    pub(crate) at: Instant,
+}
+
+impl Reading {
+    pub(crate) fn time_at(self, now: Instant) -> Duration {
+        self.time.saturating_add(now.duration_since(self.at))
+    }
+}
+
+pub(crate) fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Clones share their state.
 #[derive(Clone, Debug)]
 pub(crate) struct LogClock {
     state: Arc<Mutex<State>>,
-    peers: Arc<Mutex<BTreeMap<NodeId, ClockReading>>>,
     host: Arc<dyn Host>,
 }
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug)]
 struct State {
-    /// The latest time in the log.
-    log: Option<ClockReading>,
-    /// The latest time that a majority of the clocks has reached.
-    majority: Option<ClockReading>,
+    applied: Estimate,
+    offsets: Option<Offsets>,
+    /// A later timeline. It counts once one of its entries is applied, because it may never be committed.
+    next: Option<Estimate>,
+    wall: Option<WallClocks>,
 }
 
-/// A time since 1970, and when this node learned it.
+/// A time that the timeline of a term has reached.
 #[derive(Clone, Copy, Debug)]
-struct ClockReading {
-    time: Duration,
-    at: Instant,
+struct Estimate {
+    term: Term,
+    reading: Reading,
+    source: Source,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Source {
+    /// An entry, which can be of any age.
+    Entry,
+    Hello,
+    /// This node has begun the timeline.
+    Own,
+}
+
+impl State {
+    /// Returns the time, and whether it is current.
+    fn time(&self, now: Instant) -> (Duration, bool) {
+        let time = self.applied.reading.time_at(now);
+        match (self.applied.source, self.offsets, &self.wall) {
+            (Source::Entry, None, Some(wall)) => (time.max(wall.earliest(now)), true),
+            (source, ..) => (time, source != Source::Entry),
+        }
+    }
 }
 
 impl LogClock {
     pub(crate) fn new(host: Arc<dyn Host>) -> Self {
+        let (time, at) = (Duration::ZERO, host.now());
+        let state = State {
+            applied: Estimate {
+                term: Term::ZERO,
+                reading: Reading { time, at },
+                source: Source::Entry,
+            },
+            offsets: None,
+            next: None,
+            wall: None,
+        };
         Self {
-            state: Arc::default(),
-            peers: Arc::default(),
+            state: Arc::new(Mutex::new(state)),
             host,
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Returns the true time, as far as the node knows it, and the time of the log. Each is zero while unknown.
-    fn times(&self) -> (Duration, Duration) {
-        self.times_by(self.host.since_1970())
-    }
-
-    /// Like [`LogClock::times`], for a machine whose clock shows `own`.
-    fn times_by(&self, own: Duration) -> (Duration, Duration) {
-        let (state, now) = (*self.state(), self.host.now());
-        let majority = state.majority.map(|majority| majority.extrapolate(now));
-        let true_time = majority.map(|time| {
-            if time.abs_diff(own) <= CLOCK_TOLERANCE {
-                own
-            } else {
-                time
-            }
-        });
-        (
-            true_time.unwrap_or_default(),
-            state
-                .log
-                .map(|log| log.extrapolate_slowed(now))
-                .unwrap_or_default(),
-        )
-    }
-
-    /// Returns the time in milliseconds since 1970.
+    /// Returns a time that the log has reached, in milliseconds since 1970. After a start it can be long past.
     pub(crate) fn now_ms(&self) -> u64 {
-        let (true_time, log) = self.times();
-        u64::try_from(true_time.max(log).as_millis()).unwrap_or(u64::MAX)
+        millis(lock(&self.state).time(self.host.now()).0)
     }
 
-    /// Estimates what [`LogClock::now_ms`] returns at the leader. A delayed message makes it too early.
+    /// Like [`LogClock::now_ms`], unless that can be more than a message's delay behind.
+    pub(crate) fn current_ms(&self) -> Option<u64> {
+        let (time, is_current) = lock(&self.state).time(self.host.now());
+        is_current.then(|| millis(time))
+    }
+
+    /// Like [`LogClock::now_ms`], if it is exact: the latest applied entry is from this node's own timeline.
     #[cfg(feature = "server")]
-    pub(crate) fn leader_ms(&self, leader: Option<NodeId>) -> u64 {
-        let own = self.host.since_1970();
-        let reading = leader.and_then(|leader| lock(&self.peers).get(&leader).copied());
-        let time = reading.map(|reading| reading.extrapolate(self.host.now()));
-        let time = time.filter(|time| time.abs_diff(own) > MESSAGE_DELAY);
-        let (true_time, log) = self.times_by(time.unwrap_or(own));
-        u64::try_from(true_time.max(log).as_millis()).unwrap_or(u64::MAX)
+    pub(crate) fn own_ms(&self) -> Option<u64> {
+        let applied = lock(&self.state).applied;
+        (applied.source == Source::Own).then(|| millis(applied.reading.time_at(self.host.now())))
     }
 
-    /// Returns how far the log is ahead of the majority's clocks. Zero if they agree.
+    pub(crate) fn offsets(&self) -> Offsets {
+        lock(&self.state).offsets.unwrap_or_default()
+    }
+
+    /// Returns what to add to the log's time to get the date, in milliseconds.
+    #[cfg(feature = "server")]
+    pub(crate) fn date_offset_ms(&self) -> i64 {
+        let (state, now) = (lock(&self.state), self.host.now());
+        let offsets = state.offsets.unwrap_or_default();
+        match (state.time(now), &state.wall) {
+            // The leader may not have noticed yet that the clocks were set back. Keys would end early.
+            ((time, true), Some(wall)) => offsets.date_ms.min(offsets.adjusted(wall, time, now).date_ms),
+            _ => offsets.date_ms,
+        }
+    }
+
+    /// Returns how far the log's time is ahead of the date.
+    #[cfg(feature = "server")]
     pub(crate) fn log_ahead(&self) -> Duration {
-        let (true_time, log) = self.times();
-        let ahead = log.saturating_sub(true_time);
-        // This machine's clock and the leader's may be off in opposite directions, and both agree with the majority.
-        if true_time.is_zero() || ahead <= CLOCK_TOLERANCE || self.times_by(log).0 == log {
-            Duration::ZERO
-        } else {
-            ahead
+        Duration::from_millis(self.date_offset_ms().min(0).unsigned_abs())
+    }
+
+    pub(crate) fn set_wall_clocks(&self, wall: WallClocks) {
+        lock(&self.state).wall = Some(wall);
+    }
+
+    /// Takes the time and the timeline of the latest applied entry into account.
+    pub(crate) fn follow(&self, time_ms: u64, timeline: Timeline) {
+        let (time, at, term) = (Duration::from_millis(time_ms), self.host.now(), timeline.term);
+        let (mut state, reading) = (lock(&self.state), Reading { time, at });
+        state.offsets = timeline.offsets;
+        if state.applied.term != term {
+            let next = state.next.take_if(|next| next.term <= term);
+            let source = Source::Entry;
+            state.applied = (next.filter(|next| next.term == term)).unwrap_or(Estimate {
+                term,
+                reading,
+                source,
+            });
+        }
+        if state.applied.reading.time_at(at) < time {
+            state.applied.reading = reading;
         }
     }
 
-    /// Returns how far this machine's clock is ahead of the majority's, in seconds. Zero if they agree.
-    pub(crate) fn own_error_seconds(&self) -> i64 {
-        let ((true_time, _), own) = (self.times(), self.host.since_1970());
-        let seconds = i64::try_from(own.abs_diff(true_time).as_secs()).unwrap_or(i64::MAX);
-        match true_time {
-            Duration::ZERO => 0,
-            _ if own < true_time => -seconds,
-            _ => seconds,
-        }
+    /// Returns the term and the time for a hello.
+    pub(crate) fn latest(&self) -> Option<(Term, u64)> {
+        let state = lock(&self.state);
+        let latest = state.next.unwrap_or(state.applied);
+        (latest.source != Source::Entry)
+            .then(|| (latest.term, millis(latest.reading.time_at(self.host.now()))))
     }
 
-    pub(crate) fn set_majority(&self, time: Duration) {
-        self.state().majority = Some(ClockReading {
-            time,
-            at: self.host.now(),
-        });
-    }
-
-    pub(crate) fn set_peer(&self, peer: NodeId, time: Duration) {
-        let at = self.host.now();
-        lock(&self.peers).insert(peer, ClockReading { time, at });
-    }
-
-    /// Takes the time of an applied entry into account.
-    pub(crate) fn follow(&self, time_ms: u64) {
+    /// Takes the time from a hello into account, which was on its way for at most `delay`.
+    pub(crate) fn hear(&self, term: Term, time_ms: u64, delay: Duration, is_from_leader: bool) {
         let (time, at) = (Duration::from_millis(time_ms), self.host.now());
-        let mut state = self.state();
-        if state.log.is_none_or(|log| log.extrapolate_slowed(at) < time) {
-            state.log = Some(ClockReading { time, at });
+        let (state, source) = (&mut *lock(&self.state), Source::Hello);
+        let latest_term = state.next.unwrap_or(state.applied).term;
+        let known = (state.next.iter_mut().chain([&mut state.applied])).find(|known| known.term == term);
+        let (known, highest) = match known {
+            Some(known) if known.source == Source::Own => return,
+            // No two monotonic clocks run at exactly the same rate, so the leader also sets this one back.
+            Some(known) if is_from_leader => (known, time.saturating_add(delay)),
+            Some(known) if known.source == Source::Entry => (known, Duration::MAX),
+            None if term > latest_term => {
+                let reading = Reading { time, at };
+                state.next = Some(Estimate {
+                    term,
+                    reading,
+                    source,
+                });
+                return;
+            }
+            _ => return,
+        };
+        let time = known.reading.time_at(at).clamp(time, highest);
+        (known.reading, known.source) = (Reading { time, at }, source);
+    }
+
+    /// Begins the timeline of a leader that has applied all earlier entries.
+    pub(crate) fn begin(&self, term: Term, wall: &WallClocks) -> Reading {
+        let (mut state, at) = (lock(&self.state), self.host.now());
+        let mut time = state.applied.reading.time_at(at);
+        if state.applied.source == Source::Entry {
+            time = time.max(state.offsets.unwrap_or_default().log_time(wall, at));
         }
-    }
-}
-
-impl ClockReading {
-    fn extrapolate(self, now: Instant) -> Duration {
-        self.time.saturating_add(now.duration_since(self.at))
-    }
-
-    #[allow(clippy::arithmetic_side_effects, reason = "the divisor is not zero")]
-    fn extrapolate_slowed(self, now: Instant) -> Duration {
-        self.extrapolate(now)
-            .saturating_sub(now.duration_since(self.at) / SLOWDOWN_DIVISOR)
+        let (reading, source) = (Reading { time, at }, Source::Own);
+        state.next = Some(Estimate {
+            term,
+            reading,
+            source,
+        });
+        reading
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::LogClock;
-    use crate::host::{Host, System};
-    use std::sync::Arc;
-    use std::time::Duration;
+    use super::*;
+    use crate::host::System;
 
     const HOUR_MS: u64 = 3_600_000;
 
-    fn clock() -> LogClock {
+    fn follow(clock: &LogClock, term: u64, hours: u64) {
+        let (term, offsets) = (Term(term), Some(Offsets::default()));
+        clock.follow(hours * HOUR_MS, Timeline { term, offsets });
+    }
+
+    fn hours(clock: &LogClock) -> Option<u64> {
+        clock.current_ms().map(|time_ms| time_ms / HOUR_MS)
+    }
+
+    #[test]
+    fn only_hellos_of_the_applied_timeline_count() {
         let clock = LogClock::new(Arc::new(System));
-        clock.set_majority(System.since_1970());
-        clock
+        follow(&clock, 2, 5);
+        clock.hear(Term(1), 9 * HOUR_MS, Duration::ZERO, false);
+        clock.hear(Term(3), 7 * HOUR_MS, Duration::ZERO, true);
+        assert_eq!(hours(&clock), None);
+        clock.hear(Term(2), 8 * HOUR_MS, Duration::ZERO, false);
+        assert_eq!(hours(&clock), Some(8));
+        follow(&clock, 3, 6);
+        assert_eq!(hours(&clock), Some(7));
     }
 
     #[test]
-    fn time_goes_on_although_an_entry_has_a_later_time_than_this_machine() {
-        let clock = clock();
-        let ahead = clock.now_ms() + 2 * HOUR_MS;
-        clock.follow(ahead);
-        std::thread::sleep(Duration::from_millis(20));
-        let later = clock.now_ms();
-        assert!(
-            (ahead + 15..ahead + HOUR_MS).contains(&later),
-            "{}",
-            later - ahead
-        );
-        assert!(clock.log_ahead() > Duration::from_millis(HOUR_MS));
-    }
-
-    #[test]
-    fn entries_with_an_earlier_time_do_not_change_the_clock() {
-        let clock = clock();
-        let before = clock.now_ms();
-        clock.follow(before - HOUR_MS);
-        assert!((before..before + HOUR_MS).contains(&clock.now_ms()));
-        assert_eq!(clock.log_ahead(), Duration::ZERO);
-    }
-
-    #[test]
-    fn clock_of_this_machine_is_ignored_if_the_majority_disagrees() {
-        let clock = clock();
-        let own = clock.now_ms();
-        clock.set_majority(Duration::from_millis(own - 2 * HOUR_MS));
-        assert!(clock.now_ms() < own - HOUR_MS);
-        assert!((7_000..7_400).contains(&clock.own_error_seconds()));
+    fn leader_sets_back_a_clock_that_has_run_ahead_but_not_by_the_delay_of_its_hello() {
+        let clock = LogClock::new(Arc::new(System));
+        follow(&clock, 2, 9);
+        clock.hear(Term(2), 5 * HOUR_MS, Duration::from_millis(2 * HOUR_MS), true);
+        assert_eq!(hours(&clock), Some(7));
+        clock.hear(Term(2), 9 * HOUR_MS, Duration::ZERO, false);
+        assert_eq!(hours(&clock), Some(7));
     }
 }

@@ -30,7 +30,8 @@ pub(crate) enum Body<'a> {
 /// A request in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LoggedRequest<'a> {
-    /// The time at which the node received the request, in milliseconds since 1970.
+    /// The time at which the leader took the request, in milliseconds since 1970: see [`crate::clock`]. Zero if
+    /// the request has none.
     pub(crate) time_ms: u64,
     /// The node that received the request and will answer it.
     pub(crate) node: NodeId,
@@ -80,8 +81,7 @@ impl<'a> LoggedRequest<'a> {
     }
 }
 
-/// Returns an encoded request with the leader's time, if it has another. Even a small difference would shorten
-/// lifetimes: a slow clock that of its own request, and a fast one all others.
+/// Returns an encoded request with the leader's time, if it has another.
 pub(crate) fn with_time(bytes: &[u8], time_ms: u64) -> Option<Vec<u8>> {
     let request = LoggedRequest::decode(bytes)?;
     (request.time_ms != time_ms).then(|| LoggedRequest { time_ms, ..request }.encode())

@@ -218,6 +218,7 @@ impl Members {
             node,
             member,
             cluster: known.announced.get(&node).copied(),
+            timeline: None,
         }
     }
 
@@ -253,6 +254,7 @@ impl Members {
             node,
             member,
             cluster,
+            ..
         }: Announcement,
     ) {
         let has_run = member.disk != 0;

@@ -10,14 +10,14 @@ pub(crate) use observer::Observer;
 pub(crate) use snapshot::{RestoreMode, has_data};
 
 use crate::announcement::Announcement;
-use crate::clock::LogClock;
+use crate::clock::{LogClock, Timeline};
 use crate::entry::{Body, LoggedRequest};
 use crate::host::System;
 use crate::replica::commands::Batch;
 use crate::replica::interval::SnapshotInterval;
 use crate::{Command, Members, RequestError, StateMachine};
 use raft::sessions::{Limits, Sessions};
-use raft::{ClientId, Configuration, Entry, Index, NodeId, Payload, Serial};
+use raft::{ClientId, Configuration, Entry, Index, LogId, NodeId, Payload, Serial};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -38,6 +38,7 @@ pub(crate) struct Replica<M> {
     /// The first members, which no entry names.
     pub(crate) founders: Option<Configuration>,
     pub(crate) time_ms: u64,
+    pub(crate) timeline: Timeline,
     /// The command version that the cluster uses. It never decreases.
     version: u32,
     /// The command version that this program understands.
@@ -67,6 +68,7 @@ impl<M: StateMachine> Replica<M> {
             lost_answers: BTreeMap::new(),
             founders: None,
             time_ms: 0,
+            timeline: Timeline::default(),
             version: 1,
             supported_version: u32::MAX,
             clock,
@@ -128,7 +130,7 @@ impl<M: StateMachine> Replica<M> {
                 self.members_changed(id.index, &founders)?;
             }
             match payload {
-                Payload::Command(bytes) => self.apply_request(id.index, bytes, &mut batch)?,
+                Payload::Command(bytes) => self.apply_request(id, bytes, &mut batch)?,
                 Payload::Configuration(bytes) => {
                     if let Ok(configuration) = Configuration::decode(bytes) {
                         self.flush(&mut batch)?;
@@ -152,7 +154,7 @@ impl<M: StateMachine> Replica<M> {
 
     fn apply_request<'a>(
         &mut self,
-        index: Index,
+        LogId { term, index }: LogId,
         bytes: &'a [u8],
         batch: &mut Batch<'a, '_>,
     ) -> Result<(), String> {
@@ -160,6 +162,9 @@ impl<M: StateMachine> Replica<M> {
         let request = LoggedRequest::decode(bytes).ok_or_else(unknown)?;
         let number = ((request.node, request.run) == self.own).then_some(request.number);
         self.time_ms = self.time_ms.max(request.time_ms);
+        if request.time_ms > 0 && term != self.timeline.term {
+            self.timeline = Timeline { term, offsets: None };
+        }
         let (time_ms, version) = (self.time_ms, self.version);
         let command = |bytes| Command {
             index,
@@ -189,7 +194,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// Tells the clock the time of the latest applied entry.
     pub(crate) fn set_clock(&self) {
-        self.clock.follow(self.time_ms);
+        self.clock.follow(self.time_ms, self.timeline);
     }
 
     /// # Errors
@@ -210,6 +215,7 @@ impl<M: StateMachine> Replica<M> {
     /// # Errors
     /// This node has lost entries that it had applied.
     pub(crate) fn apply_announcement(&mut self, mut new: Announcement) -> Result<(), String> {
+        self.timeline = new.timeline.take().unwrap_or(self.timeline);
         let (node, member) = (new.node, &new.member);
         if node == self.own.0 && member.applied > self.members.on_disk() {
             return Err(format!(
@@ -244,7 +250,7 @@ impl<M: StateMachine> Replica<M> {
 mod tests {
     use super::*;
     use crate::kv::KeyValue;
-    use raft::{Index, LogId, Term};
+    use raft::Term;
 
     #[test]
     fn applying_an_entry_of_a_later_program_version_is_an_error() {

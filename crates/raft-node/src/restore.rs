@@ -1,6 +1,8 @@
 //! Prepares the storage of a new cluster that starts with existing state, such as a backup.
 
 use crate::announcement::Announcement;
+use crate::clock::Timeline;
+use crate::clock::wall::Offsets;
 use crate::members::Identity;
 use crate::replica::Replica;
 use crate::storage::{Origin, StorageError};
@@ -41,6 +43,7 @@ pub fn begin_after<M: StateMachine>(
         StartPoint {
             last,
             time_ms: 0,
+            offset_ms: None,
             hash: last.0,
         },
         options,
@@ -54,6 +57,8 @@ pub fn begin_after<M: StateMachine>(
 pub(crate) struct StartPoint {
     pub(crate) last: Index,
     pub(crate) time_ms: u64,
+    /// The old log's [`Offsets::max_ms`].
+    pub(crate) offset_ms: Option<i64>,
     /// Nodes with different hashes refuse each other.
     pub(crate) hash: u64,
 }
@@ -89,13 +94,22 @@ pub(crate) fn write_state<M: StateMachine>(
     storage: &impl Storage,
     machine: M,
 ) -> Result<M, StartError> {
-    let StartPoint { last, time_ms, hash } = start;
+    let StartPoint {
+        last,
+        time_ms,
+        offset_ms,
+        hash,
+    } = start;
     let snapshot = Snapshot {
         last: start.last_entry(),
         configuration: options.configuration()?,
     };
     let mut replica = Replica::offline(machine);
     replica.time_ms = time_ms;
+    replica.timeline = Timeline {
+        term: snapshot.last.term,
+        offsets: offset_ms.map(|max_ms| Offsets { max_ms, date_ms: 0 }),
+    };
     let identity = Announcement::of_identity(Identity {
         cluster: 0,
         backup: hash.max(1),

@@ -1,8 +1,10 @@
 //! Reads the state from the storage of a stopped node, for when no majority is left.
 
+use crate::kv::KeyValue;
 use crate::replica::{Replica, RestoreMode};
 use crate::{StartError, StateMachine, Storage};
 use raft::{Entries, Index, LogId};
+use std::any::Any;
 use std::io;
 
 /// The size of the entries that are loaded at a time, in bytes.
@@ -69,6 +71,9 @@ pub fn salvage<M: StateMachine>(storage: &impl Storage, machine: M) -> Result<Sa
         .map_or(Index::ZERO, |snapshot| snapshot.last.index);
     for_each_batch(storage, base.next(), stored.unloaded.upto, &mut apply)?;
     apply(&stored.entries)?;
+    if let Some(store) = (&mut replica.machine as &mut dyn Any).downcast_mut::<KeyValue>() {
+        store.clock_offset_ms = replica.timeline.offsets.map(|offsets| offsets.max_ms);
+    }
     Ok(Salvaged {
         time_ms: replica.time_ms,
         cluster: replica.members.identity().cluster,

@@ -13,7 +13,8 @@ pub struct Command<'a> {
     /// The index of the log entry that contains the command.
     pub index: Index,
     /// The time recorded in the log, in milliseconds since 1970. Use it instead of a clock: it is the same on
-    /// every node, and never goes back.
+    /// every node, never goes back, and does not jump when a machine's clock is set. So it measures durations, and
+    /// is off the calendar by as much as the clocks have been set since the cluster began.
     pub time_ms: u64,
     /// The command version that all nodes understand. Refuse commands that only later versions include,
     /// because nodes with an older program do not know them: see

@@ -1,14 +1,15 @@
 //! Runs the protocol: passes events to [`raft::Node`], and its outputs to the other threads. Never waits for
 //! the disk or the network.
 
-pub(crate) mod founding;
+mod founding;
 pub(crate) mod membership;
+pub(crate) mod timeline;
 
 use crate::clock::LogClock;
 use crate::cluster_events::Subscriptions;
 use crate::engine::backpressure::Backpressure;
-use crate::engine::core::founding::Founding;
 use crate::engine::core::membership::Membership;
+use crate::engine::core::timeline::Leadership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::own::Own;
@@ -25,7 +26,7 @@ use crate::transport::Transport;
 use crate::{Ended, Members, RequestError, Storage};
 use raft::{
     Envelope, HaltReason, Index, Input, Instant, Message, NodeId, Outcome, Output, ProposeError, Proposed,
-    ReadError, Role, Term, Ticket, Write,
+    ReadError, Term, Ticket, Write,
 };
 use raft_tape::RecordedNode;
 use std::collections::HashMap;
@@ -59,7 +60,7 @@ pub(crate) struct Core {
     pub(crate) clock: LogClock,
     pub(crate) peers: Peers,
     pub(crate) status_log: StatusLog,
-    pub(crate) founding: Founding,
+    pub(crate) leadership: Leadership,
     /// The log had this entry at the start, and so had a durable state machine.
     pub(crate) unconfirmed_in_database: Option<Index>,
     /// This node's data differs from that of the majority, so no other node may get it.
@@ -103,7 +104,8 @@ impl Core {
         if has_round_ended {
             self.snapshots.end_pause();
             self.queue_disk_task(DiskTask::Check);
-            self.status_log.round_ended(&self.node, &self.peers, &self.clock);
+            self.status_log.round_ended(&self.node, &self.peers);
+            self.check_offsets();
         }
         let mut handled = 0;
         while handled < BATCH_EVENTS_MAX {
@@ -114,7 +116,6 @@ impl Core {
             match self.inbox.try_recv() {
                 Ok(event) => {
                     self.handle(event);
-                    self.propose_first_version();
                     handled += 1;
                 }
                 Err(TryRecvError::Empty) => break,
@@ -124,8 +125,8 @@ impl Core {
                 }
             }
         }
+        self.begin_timeline();
         while self.node.halted().is_none() && self.propose_batch() {}
-        self.propose_identity();
         self.retry_promotions();
         if self
             .node
@@ -133,7 +134,6 @@ impl Core {
             .is_some_and(|deadline| deadline <= self.now())
         {
             self.input(Input::Timeout);
-            self.propose_first_version();
         }
         while let Some((output, _causes)) = self.node.poll_output() {
             self.dispatch_output(output);
@@ -204,12 +204,14 @@ impl Core {
     /// Proposes the next batch of client requests. Returns `false` if there is none.
     fn propose_batch(&mut self) -> bool {
         // Only a leader collects requests. Other nodes forward them at once, and a paused node refuses them.
-        let is_batching = self.node.role() == Role::Leader && !self.node.is_paused();
+        let is_batching = self.takes_commands();
+        if is_batching && self.timeline().is_none() {
+            return false;
+        }
         let batch = self
             .batches
             .next(is_batching.then(|| (self.node.commit_index(), self.node.log().last().index)));
-        // The time of a request is unknown to a node that has only just started.
-        let time_ms = (is_batching && !batch.is_empty()).then(|| self.clock.now_ms());
+        let time_ms = (!batch.is_empty()).then(|| self.stamp_ms()).flatten();
         for (ticket, command) in &batch {
             if self.membership.is_removed {
                 self.fail(*ticket, RequestError::NotAMember);
@@ -231,21 +233,18 @@ impl Core {
         !batch.is_empty()
     }
 
-    fn receive(&mut self, mut envelope: Envelope) {
+    fn receive(&mut self, envelope: Envelope) {
         if is_hello(&envelope) {
             match self.peers.handle_hello(&envelope, self.node.configuration()) {
                 Ok(Some(node)) => self.propose_add_step(node),
-                Ok(None) => {}
+                Ok(None) => self.check_offsets(),
                 Err(halt) => self.halt(halt),
             }
         } else if self.peers.admits(envelope.from) {
-            // The log takes its time from the leader, whatever the clock or the version of a follower.
-            if let Message::Propose { command, .. } = &mut envelope.message
-                && let Some(corrected) = with_time(command, self.clock.now_ms())
-            {
-                *command = corrected.into();
+            match envelope.message {
+                Message::Propose { .. } => self.receive_command(envelope),
+                _ => self.input(Input::Message(envelope)),
             }
-            self.input(Input::Message(envelope));
         }
     }
 

@@ -1,6 +1,5 @@
 //! Writes what an operator needs to know into the program's log: once, and again when it has changed.
 
-use crate::clock::LogClock;
 use crate::handshake::Peers;
 use raft::{Configuration, NodeId, Role, Term};
 
@@ -15,7 +14,7 @@ pub(crate) struct StatusLog {
     members: Option<Configuration>,
     leaderless_rounds: u32,
     is_clock_wrong: bool,
-    is_log_ahead: bool,
+    clocks_disagree: bool,
 }
 
 impl StatusLog {
@@ -41,7 +40,7 @@ impl StatusLog {
         }
     }
 
-    pub(crate) fn round_ended(&mut self, node: &raft::Node, peers: &Peers, clock: &LogClock) {
+    pub(crate) fn round_ended(&mut self, node: &raft::Node, peers: &Peers) {
         if node.leader().is_none() && !node.is_paused() {
             self.leaderless_rounds = self.leaderless_rounds.saturating_add(1);
             if self.leaderless_rounds == WARN_AFTER_LEADERLESS_ROUNDS {
@@ -60,7 +59,9 @@ impl StatusLog {
                 }
             }
         }
-        let error = clock.own_error_seconds();
+        let Some((error, difference)) = peers.clock_errors(node.configuration()) else {
+            return;
+        };
         if has_changed(
             &mut self.is_clock_wrong,
             error.unsigned_abs() >= CLOCK_ERROR_SECONDS_MIN,
@@ -77,10 +78,12 @@ impl StatusLog {
                 log::info!("this machine's clock agrees with the majority's");
             }
         }
-        let ahead = clock.log_ahead().as_secs();
-        if has_changed(&mut self.is_log_ahead, ahead >= CLOCK_ERROR_SECONDS_MIN) && self.is_log_ahead {
+        if has_changed(&mut self.clocks_disagree, difference >= CLOCK_ERROR_SECONDS_MIN)
+            && self.clocks_disagree
+        {
             log::warn!(
-                "the log's time is {ahead} s ahead of the clocks: a majority of them is wrong, or was"
+                "the clocks of the nodes that are up differ by {difference} s, and no majority agrees: set them right, or \
+                 keys can end late"
             );
         }
     }

@@ -48,6 +48,17 @@ pub(super) struct Hello {
     /// The sender's address in its own settings. A node that has moved cannot announce it until it is reached.
     #[prost(string, tag = "13")]
     pub(super) address: String,
+    /// The sender's monotonic clock, in microseconds since its start.
+    #[prost(uint64, tag = "14")]
+    pub(super) uptime_us: u64,
+    /// The least that this clock shows at the accepted start of the receiver. It limits the delay of the hello.
+    #[prost(uint64, optional, tag = "15")]
+    pub(super) your_uptime_us: Option<u64>,
+    /// The term of the latest timeline that the sender knows, or zero, and its time in milliseconds since 1970.
+    #[prost(uint64, tag = "16")]
+    pub(super) timeline: u64,
+    #[prost(uint64, tag = "17")]
+    pub(super) log_time_ms: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -115,6 +126,10 @@ impl Hello {
             is_removed: members.is_removed(to),
             add: None,
             address: members.configured_address(own.node),
+            uptime_us: 0,
+            your_uptime_us: None,
+            timeline: 0,
+            log_time_ms: 0,
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! It travels as ordinary messages, so it protects every transport. A message does not show which disk its
 //! sender has, so each node holds its own messages back until the peer has accepted this start of it. The nodes
-//! repeat their hello every second, which also gives them each other's clocks.
+//! repeat their hello every second, which also gives them each other's clocks and the time of the log.
 
 mod checks;
 mod hello;

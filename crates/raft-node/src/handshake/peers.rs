@@ -1,12 +1,13 @@
 //! The state of the handshake with each other node.
 
 use crate::Members;
-use crate::clock::LogClock;
+use crate::clock::wall::{Range, WallClocks};
+use crate::clock::{LogClock, Reading};
 use crate::engine::own::Own;
 use crate::handshake::checks::{Caller, Halt, Rejection, check_hello, refused_by};
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};
-use raft::{Configuration, Envelope, NodeId};
+use raft::{Configuration, Envelope, NodeId, Term};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -34,6 +35,7 @@ pub(crate) struct Peers {
     clock: LogClock,
     host: Arc<dyn Host>,
     peers: BTreeMap<NodeId, Peer>,
+    started: Instant,
     next_round: Instant,
     /// A peer counts as lost after this many rounds without a message.
     lost_after: u32,
@@ -52,8 +54,10 @@ struct Peer {
     version: Option<u32>,
     held: VecDeque<Envelope>,
     hello_sent: Option<Instant>,
-    /// The peer's wall clock, and when it was read.
-    clock_reading: Option<(Duration, Instant)>,
+    /// The peer's wall clock, and the longest that the hello with it can have been on its way.
+    clock_reading: Option<(Reading, Duration)>,
+    /// The monotonic clock of the accepted start.
+    uptime: Option<Reading>,
     has_recent_message: bool,
     silent_rounds: u32,
     rounds_without_hello: u32,
@@ -79,6 +83,7 @@ impl Peers {
             own,
             members,
             clock,
+            started: host.now(),
             next_round: host.now(),
             host,
             peers: BTreeMap::new(),
@@ -106,13 +111,15 @@ impl Peers {
             self.open(node);
             return true;
         }
-        if peer
-            .hello_sent
-            .is_none_or(|hello_sent| now.duration_since(hello_sent) >= RETRY_INTERVAL)
-        {
+        self.repeat_hello(node, now);
+        false
+    }
+
+    fn repeat_hello(&mut self, node: NodeId, now: Instant) {
+        let sent = self.peers.get(&node).and_then(|peer| peer.hello_sent);
+        if sent.is_none_or(|sent| now.duration_since(sent) >= RETRY_INTERVAL) {
             self.queue_hello(node, None);
         }
-        false
     }
 
     /// Returns whether a message from this node may be handled.
@@ -200,10 +207,9 @@ impl Peers {
             Ok(()) => {
                 (peer.accepted, peer.has_recent_message, peer.version) =
                     (Some(hello.own), true, Some(hello.version));
-                peer.clock_reading = Some((Duration::from_millis(hello.time_ms), now));
-                self.clock.set_peer(from, Duration::from_millis(hello.time_ms));
+                let time = Duration::from_micros(hello.uptime_us);
+                peer.uptime = Some(Reading { time, at: now });
                 self.members.set_configured_address(from, &hello.address);
-                self.compare_clocks(configuration);
                 None
             }
         };
@@ -216,6 +222,7 @@ impl Peers {
             // Only an answer shows that the hello is recent. Any other may come from a disk that is long gone.
             self.members.record_disk(from, caller.disk);
             self.open(from);
+            self.read_clocks(from, &hello, configuration);
         } else if !hello.refusal.is_empty() {
             let text: String = hello
                 .refusal
@@ -238,9 +245,8 @@ impl Peers {
 
     pub(crate) fn ask_to_add(&mut self, leader: NodeId, node: NodeId) {
         let hello = Hello {
-            accepted: self.peers.get(&leader).and_then(|peer| peer.accepted),
             add: Some(node.0),
-            ..Hello::new(self.own, leader, &self.members)
+            ..self.hello(leader)
         };
         self.outbox.push(hello.envelope(self.own, leader));
     }
@@ -273,17 +279,39 @@ impl Peers {
         }
     }
 
+    fn hello(&self, to: NodeId) -> Hello {
+        let (peer, now) = (self.peers.get(&to), self.host.now());
+        let micros = |time: Duration| u64::try_from(time.as_micros()).unwrap_or(u64::MAX);
+        let (timeline, log_time_ms) = self.clock.latest().unwrap_or_default();
+        Hello {
+            accepted: peer.and_then(|peer| peer.accepted),
+            uptime_us: micros(now.duration_since(self.started)),
+            your_uptime_us: peer.and_then(|peer| Some(micros(peer.uptime?.time_at(now)))),
+            timeline: timeline.0,
+            log_time_ms,
+            ..Hello::new(self.own, to, &self.members)
+        }
+    }
+
     fn queue_hello(&mut self, to: NodeId, refusal: Option<String>) {
-        let (own, now) = (self.own, self.host.now());
+        let (own, now, hello) = (self.own, self.host.now(), self.hello(to));
         let Some(peer) = self.peer(to) else { return };
         peer.hello_sent = Some(now);
         let hello = Hello {
             accepted: peer.accepted.filter(|_| refusal.is_none()),
-            wants_answer: !peer.is_open && refusal.is_none(),
+            wants_answer: (!peer.is_open || peer.wall_clock(now).is_none()) && refusal.is_none(),
             refusal: refusal.unwrap_or_default(),
-            ..Hello::new(own, to, &self.members)
+            ..hello
         };
         self.outbox.push(hello.envelope(own, to));
+    }
+
+    pub(crate) fn greet_members(&mut self, configuration: &Configuration) {
+        for node in configuration.members() {
+            if node != self.own.node {
+                self.queue_hello(node, None);
+            }
+        }
     }
 
     /// Sends a hello to all members if a round is due. Returns whether it was.
@@ -296,11 +324,7 @@ impl Peers {
         for (node, peer) in &mut self.peers {
             peer.end_round(*node, configuration.is_member(*node), self.lost_after);
         }
-        for node in configuration.members() {
-            if node != self.own.node {
-                self.queue_hello(node, None);
-            }
-        }
+        self.greet_members(configuration);
         self.compare_clocks(configuration);
         true
     }
@@ -321,34 +345,74 @@ impl Peers {
             .collect()
     }
 
-    /// Tells the log's clock the latest time that a majority of the voters' clocks has reached.
+    fn read_clocks(&mut self, from: NodeId, hello: &Hello, configuration: &Configuration) {
+        let (time, at) = (Duration::from_millis(hello.time_ms), self.host.now());
+        let sent = hello.your_uptime_us.map_or(Duration::MAX, Duration::from_micros);
+        // The times in a hello are rounded down.
+        let delay =
+            (at.duration_since(self.started).saturating_sub(sent)).saturating_add(Duration::from_millis(1));
+        if let Some(peer) = self.peers.get_mut(&from) {
+            peer.clock_reading = Some((Reading { time, at }, delay));
+        }
+        if hello.timeline > 0 {
+            let is_from_leader = self.members.leader() == Some(from);
+            (self.clock).hear(Term(hello.timeline), hello.log_time_ms, delay, is_from_leader);
+        }
+        self.compare_clocks(configuration);
+    }
+
     fn compare_clocks(&self, configuration: &Configuration) {
-        let (now, own_time, voters) = (
-            self.host.now(),
-            self.host.since_1970(),
-            configuration.all_voters(),
-        );
-        let time_of = |node: &NodeId| {
+        if let Some(wall) = self.wall_clocks(configuration) {
+            self.clock.set_wall_clocks(wall);
+        }
+    }
+
+    /// Returns the clocks of the voters, if those of a quorum are known.
+    pub(crate) fn wall_clocks(&self, configuration: &Configuration) -> Option<WallClocks> {
+        let (now, own) = (self.host.now(), self.host.since_1970());
+        let clock = |node: &NodeId| {
             let peer = self.peers.get(node);
             // Earlier versions do not report their clocks, so they are taken to agree.
             let is_legacy = peer
                 .is_some_and(|peer| !peer.hello_received && (peer.is_open || self.members.is_legacy(*node)));
             if *node == self.own.node || is_legacy {
-                return Some(own_time);
+                return Some(Range { low: own, high: own });
             }
-            let (time, read) = peer?.clock_reading?;
-            let age = now.duration_since(read);
-            (age < CLOCK_READING_TTL).then(|| time.saturating_add(age))
+            peer?.wall_clock(now)
         };
-        let mut times: Vec<_> = voters.iter().filter_map(time_of).collect();
-        times.sort_unstable_by(|a, b| b.cmp(a));
-        if let Some(time) = times.get(voters.len() / 2) {
-            self.clock.set_majority(*time);
+        let has_majority = |voters: &[NodeId]| {
+            voters.is_empty() || voters.iter().filter_map(clock).count() > voters.len() / 2
+        };
+        let voters = configuration.all_voters();
+        WallClocks::new(voters.iter().filter_map(clock).collect(), voters.len(), now)
+            .filter(|_| has_majority(configuration.voters()) && has_majority(configuration.outgoing()))
+    }
+
+    pub(crate) fn ask_for_clocks(&mut self, configuration: &Configuration) {
+        let (now, own) = (self.host.now(), self.own.node);
+        for node in configuration.all_voters().into_iter().filter(|node| *node != own) {
+            self.repeat_hello(node, now);
         }
+    }
+
+    /// Returns how far this machine's clock is certainly ahead, and how far the clocks disagree, in seconds.
+    pub(crate) fn clock_errors(&self, configuration: &Configuration) -> Option<(i64, u64)> {
+        let wall = self.wall_clocks(configuration)?;
+        Some((
+            wall.error_seconds(self.host.since_1970()),
+            wall.uncertainty().as_secs(),
+        ))
     }
 }
 
 impl Peer {
+    fn wall_clock(&self, now: Instant) -> Option<Range> {
+        let (reading, delay) = self.clock_reading?;
+        let low = reading.time_at(now);
+        let high = low.saturating_add(delay);
+        (now.duration_since(reading.at) < CLOCK_READING_TTL).then_some(Range { low, high })
+    }
+
     fn end_round(&mut self, node: NodeId, is_member: bool, lost_after: u32) {
         let has_recent_message = std::mem::take(&mut self.has_recent_message);
         if has_recent_message && !self.hello_received {

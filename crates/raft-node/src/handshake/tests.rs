@@ -120,6 +120,7 @@ fn node_that_is_restored_alone_does_not_advise_wiping_the_others() {
             ..Member::default()
         },
         cluster: Some(5),
+        timeline: None,
     });
     healthy.is_open(NodeId(2));
     let (mut restored, ..) = node(
@@ -154,6 +155,7 @@ fn earlier_version_is_accepted_at_once_if_the_log_shows_it() {
             node: NodeId(id),
             member,
             cluster,
+            timeline: None,
         });
     }
     assert_eq!([2, 3].map(|id| peers.admits(NodeId(id))), [true, false]);

@@ -103,6 +103,8 @@ pub(crate) struct Now {
 pub struct KeyValue {
     data: Store,
     time_ms: u64,
+    /// Only in a backup: the true time was ahead of the log's by no more than this.
+    pub(crate) clock_offset_ms: Option<i64>,
     /// The index of the last applied command.
     index: u64,
     /// The highest command version so far. A restored cluster starts with version 1 again, but its store does

@@ -53,10 +53,11 @@ pub(super) fn renumber(options: &Options, mut store: KeyValue) -> (StartPoint, R
             raft::draw::mix(hash, options.config.cluster.0.into()) % INDEX_OFFSET_COUNT * INDEX_OFFSET_STEP,
         );
     store.index = version;
-    // The keys expire by the old log's time, which may have been ahead of the clocks.
+    // The keys expire by the old log's time, which may differ from the clocks.
     let start_point = StartPoint {
         last: Index(version),
         time_ms: store.time_ms,
+        offset_ms: store.clock_offset_ms.take(),
         hash,
     };
     (start_point, Renumbered(store))

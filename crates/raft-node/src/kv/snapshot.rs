@@ -8,6 +8,8 @@
 //!    each removal.
 //! 3. A record for each key: version, expiry time, key, value. The keys can have any order.
 //! 4. Up to the end, a record for each request id: time, fingerprint (0 in format 2), id, reply.
+//! 5. Only in a backup: a record with the time 0 and an empty id, whose fingerprint is the offset of the clocks from the
+//!    log's time. Earlier versions take it for an id that has expired.
 
 use crate::Frozen;
 use crate::entry::{read_number, write_number};
@@ -21,7 +23,17 @@ const FORMAT_2: u8 = 2;
 const FORMAT_3: u8 = 3;
 
 pub(super) fn freeze(store: &KeyValue) -> Frozen {
-    freeze_with_version(store, None)
+    freeze_backup(store, store.clock_offset_ms)
+}
+
+pub(super) fn freeze_backup(store: &KeyValue, clock_offset_ms: Option<i64>) -> Frozen {
+    let frozen = freeze_with_version(store, None);
+    Box::new(move |file| {
+        frozen(file)?;
+        clock_offset_ms.map_or(Ok(()), |offset| {
+            write_record(file, [0, offset.cast_unsigned()], [&[], &[]])
+        })
+    })
 }
 
 /// With `key_version`, all keys are written with that version instead of their own.
@@ -120,6 +132,10 @@ impl Reader<'_> {
             .collect::<io::Result<_>>()?;
         while !self.data.fill_buf()?.is_empty() {
             let ([time_ms, fingerprint], [id, reply]) = self.record()?;
+            if time_ms == 0 && id.is_empty() && reply.is_empty() {
+                store.clock_offset_ms = Some(fingerprint.cast_signed());
+                continue;
+            }
             let answered = StoredReply {
                 time_ms,
                 fingerprint,

@@ -93,6 +93,7 @@ impl<M: StateMachine> Announcer<M> {
             node: node.id(),
             member: self.member.clone(),
             cluster: Some(members.identity().cluster),
+            timeline: None,
         };
         let answer = if known != own {
             leader.map(|_| node.request(Body::Announce(&own.encode())))

@@ -5,8 +5,8 @@ use crate::clock::LogClock;
 use crate::cluster_events::Subscriptions;
 use crate::engine::backpressure::Backpressure;
 use crate::engine::core::Core;
-use crate::engine::core::founding::Founding;
 use crate::engine::core::membership::Membership;
+use crate::engine::core::timeline::Leadership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::inbox::Inbox;
@@ -147,7 +147,7 @@ impl<M: StateMachine> Node<M> {
                 options.unreachable_after,
             ),
             status_log: StatusLog::default(),
-            founding: Founding::default(),
+            leadership: Leadership::default(),
             unconfirmed_in_database: unconfirmed,
             data_differs: false,
             forwarded: HashMap::new(),

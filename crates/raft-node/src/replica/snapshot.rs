@@ -1,6 +1,7 @@
 //! The content of a snapshot: a header with the node's own replicated state, then the state machine's data.
 
 use crate::announcement::Announcement;
+use crate::clock::Timeline;
 use crate::entry::{read_number, write_number};
 use crate::replica::Replica;
 use crate::storage::{SnapshotReader, Storage};
@@ -60,7 +61,14 @@ impl<M: StateMachine> Replica<M> {
     fn header(&mut self, format: u8) -> Vec<u8> {
         let mut header = vec![format];
         write_number(self.time_ms, &mut header);
-        let members = self.announcements.iter().map(Announcement::encode);
+        let members = self.announcements.iter().map(|known| {
+            let timeline = known.identity().map(|_| self.timeline);
+            Announcement {
+                timeline,
+                ..known.clone()
+            }
+            .encode()
+        });
         let parts: Vec<_> = members.chain([self.sessions.to_bytes()]).collect();
         write_number(parts.len() as u64, &mut header);
         for part in parts {
@@ -94,11 +102,15 @@ impl<M: StateMachine> Replica<M> {
         (self.sessions, self.lost_answers) = (header.sessions, header.lost_answers);
         (self.version, self.time_ms) = (header.version, header.time_ms);
         self.raise_version(self.version).map_err(io::Error::other)?;
-        self.set_clock();
         self.announcements.clear();
+        self.timeline = Timeline {
+            term: reader.snapshot.last.term,
+            offsets: None,
+        };
         for announcement in header.announcements {
             self.apply_announcement(announcement).map_err(io::Error::other)?;
         }
+        self.set_clock();
         let configuration = &reader.snapshot.configuration;
         self.members.set_committed_configuration(configuration.members());
 

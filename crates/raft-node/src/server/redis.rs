@@ -342,12 +342,10 @@ impl Connection {
         if let Some(command) = self.held.take() {
             return command.map(Some);
         }
-        let command = self.parser.next(input, self.unauthenticated_since.is_none())?;
-        let log_ahead = || self.requests.node().clock().log_ahead();
-        Ok(command.map(|command| absolute_time::to_log_time(command, log_ahead)))
+        self.parser.next(input, self.unauthenticated_since.is_none())
     }
 
-    async fn handle(&mut self, command: Command, is_first: bool, out: &mut Buffer) {
+    async fn handle(&mut self, mut command: Command, is_first: bool, out: &mut Buffer) {
         let runs_now = self.unauthenticated_since.is_none() && !self.transaction.is_open();
         let is_script = runs_now && is_one_of(&[command.name()], &["EVAL", "EVALSHA"]);
         // Scripts are a batch of their own, so that the replies before and after them are sent when they are ready.
@@ -375,6 +373,18 @@ impl Connection {
         if !self.reads.is_empty() {
             self.held = Some(Ok(command));
             return;
+        }
+        if absolute_time::needs_offset(&command) && self.unauthenticated_since.is_none() {
+            match self.pipeline.run(self.requests.date_offset_ms()).await {
+                Ok(offset_ms) => command = absolute_time::to_log_time(command, offset_ms),
+                Err(error) => {
+                    self.answer_writes(out).await;
+                    if self.transaction.is_open() {
+                        self.transaction.fail();
+                    }
+                    return write_reply(&answer(Err(error)), self.version, out);
+                }
+            }
         }
         if let Some(spec) = spec {
             return self.write(spec, command.words(), out).await;
@@ -490,7 +500,7 @@ fn time_reply(time: Duration) -> Reply {
     )
 }
 
-/// Returns the time since 1970 by the leader's clock, even if the log is ahead of it.
 fn true_time(requests: &Requests) -> Duration {
-    Duration::from_millis(requests.leader_clock()()).saturating_sub(requests.node().clock().log_ahead())
+    let clock = requests.node().clock();
+    absolute_time::date(clock.now_ms(), clock.date_offset_ms())
 }

@@ -39,6 +39,8 @@ pub(super) struct Requests {
     node: Node<KeyValue>,
     limit: Duration,
     data_differs: Arc<AtomicBool>,
+    /// The node has applied all that was committed before its start.
+    has_caught_up: Arc<AtomicBool>,
     turns: Arc<Turns>,
 }
 
@@ -51,6 +53,7 @@ impl Requests {
             node,
             limit,
             data_differs: Arc::default(),
+            has_caught_up: Arc::default(),
             turns: Arc::default(),
         }
     }
@@ -71,15 +74,17 @@ impl Requests {
         self.node.members().leader() == Some(self.node.id())
     }
 
-    /// Returns a function that estimates the leader's time, in milliseconds since 1970.
-    pub(super) fn leader_clock(&self) -> impl Fn() -> u64 + Clone + Send + use<> {
-        let (clock, members) = (self.node.clock().clone(), self.node.members().clone());
-        move || clock.leader_ms(members.leader())
+    /// Returns whether the log's time may have reached `time_ms`.
+    pub(super) fn has_passed(&self, time_ms: u64) -> bool {
+        (self.node.clock().current_ms()).is_none_or(|now_ms| time_ms <= now_ms)
     }
 
-    /// Returns whether this node's clock or, as far as it knows, the leader's has reached a time.
-    pub(super) fn has_passed(&self, time_ms: u64) -> bool {
-        time_ms <= self.node.clock().now_ms() || time_ms <= self.leader_clock()()
+    /// Returns what to add to the log's time to get the date. A node that has just started waits for a leader.
+    pub(super) async fn date_offset_ms(&self) -> Result<i64, RequestError> {
+        if !self.has_caught_up.load(Ordering::Relaxed) || self.node.clock().current_ms().is_none() {
+            self.tick(Instant::now()).await?;
+        }
+        Ok(self.node.clock().date_offset_ms())
     }
 
     /// Submits one write: see [`Requests::submit_all`].
@@ -363,6 +368,7 @@ impl Requests {
             };
             if votes.is_none() && status.leader.is_some() {
                 votes = self.read_without_waiting(|store| store.votes.clone()).await.ok();
+                self.has_caught_up.store(votes.is_some(), Ordering::Relaxed);
             }
             if let Some(votes) = &votes {
                 self.vote(votes, &status).await;

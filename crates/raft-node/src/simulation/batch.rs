@@ -44,6 +44,10 @@ impl<W: Workload> Batch<W> {
             for (name, count) in report.faults {
                 *total.faults.entry(name).or_default() += count;
             }
+            for (name, value) in report.maxima {
+                let highest = total.maxima.entry(name).or_default();
+                *highest = value.max(*highest);
+            }
             if let Some((kind, text)) = report.finding {
                 failures.entry(kind).or_insert((Vec::new(), text)).0.push(seed);
             }
@@ -53,7 +57,7 @@ impl<W: Workload> Batch<W> {
         let mut text = format!(
             "{count} clusters of the {name} in {took:.1?}: {hours:.1} simulated hours, {answers} answers"
         );
-        for (name, count) in total.faults {
+        for (name, count) in total.faults.into_iter().chain(total.maxima) {
             let _ = write!(text, "\n{count:>9} {name}");
         }
         println!("{text}");

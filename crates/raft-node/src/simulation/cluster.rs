@@ -11,6 +11,7 @@ use crate::storage::{Segments, SimulatedDirectory};
 use crate::{Node, NodeId, Options, StartError, Transport};
 use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -21,6 +22,7 @@ pub(super) struct Cluster<W: Workload> {
     pub(super) network: Network,
     /// The members have stored each other's announcements. Before that, nobody could recognize a wiped disk.
     pub(super) all_announced: Cell<bool>,
+    pub(super) had_wrong_clock: Cell<bool>,
     /// The command version of the program with which nodes start.
     pub(super) version: Cell<u32>,
     servers: RefCell<BTreeMap<NodeId, Server<W>>>,
@@ -81,6 +83,7 @@ impl<W: Workload> Cluster<W> {
             version: Cell::new(workload.version()),
             workload,
             all_announced: Cell::new(false),
+            had_wrong_clock: Cell::new(false),
             servers: RefCell::default(),
             started: Instant::now(),
             snapshot_bytes: 512 << random.below(7),
@@ -96,6 +99,11 @@ impl<W: Workload> Cluster<W> {
 
     pub(super) fn elapsed(&self) -> Duration {
         self.started.elapsed()
+    }
+
+    pub(super) fn set_clock(&self, node: NodeId, ahead_ms: i64) {
+        self.had_wrong_clock.update(|had| had || ahead_ms != 0);
+        (self.server(node).machine.clock_error_ms).store(ahead_ms, Ordering::Relaxed);
     }
 
     pub(super) fn empty_disk(&self, founders: Vec<NodeId>, lineage: u64) -> Disk {

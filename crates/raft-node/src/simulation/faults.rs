@@ -50,9 +50,7 @@ fn is_survivable(cluster: &Cluster<impl Workload>, fault: Fault, node: NodeId) -
         Fault::LostFile { .. } => may_damage && server.running.is_some() && !server.may_fail,
         Fault::OldDisk => may_damage && server.copies.0.is_some(),
         Fault::DiskBeforeRestore => may_damage && server.before_restore.is_some(),
-        Fault::WrongClock { .. } => {
-            cluster.all_announced.get() && (wrong_clocks.len() < minority || wrong_clocks.contains(&node))
-        }
+        Fault::WrongClock { .. } => wrong_clocks.len() < minority || wrong_clocks.contains(&node),
         Fault::LostMajority { .. } | Fault::Outage { .. } | Fault::Restore { forgets_nodes: true } => {
             minority > 0
         }
@@ -102,6 +100,12 @@ async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -
                 .for_each(|other| cluster.crash(*other));
             sleep(Duration::from_secs(seconds)).await;
         }
+        #[cfg(test)]
+        Fault::Blackout { seconds } => {
+            cluster.crash_all();
+            sleep(Duration::from_secs(seconds)).await;
+            others.iter().for_each(|other| operator::start(cluster, *other));
+        }
         Fault::Isolate => cluster.isolate(node),
         Fault::Deafen => cut(|node, other| (other, node)),
         Fault::Mute => cut(|node, other| (node, other)),
@@ -117,7 +121,7 @@ async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -
         Fault::SlowDisk { sync_ms } => machine.sync_ms_max.store(sync_ms, Relaxed),
         Fault::FailedSync => disk.files.disk().syncs_left = Some(cluster.random.below(4)),
         Fault::FullDisk => disk.files.disk().is_full = true,
-        Fault::WrongClock { ahead_ms } => machine.clock_error_ms.store(ahead_ms, Relaxed),
+        Fault::WrongClock { ahead_ms } => cluster.set_clock(node, ahead_ms),
         Fault::WipedDisk => swap_disk(cluster, node, &cluster.empty_disk(disk.founders, disk.lineage)),
         Fault::OldDisk => {
             let copy = cluster.server(node).copies.0.clone()?;

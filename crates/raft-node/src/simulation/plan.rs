@@ -46,6 +46,11 @@ pub(super) enum Fault {
     Outage {
         seconds: u64,
     },
+    /// Stop all nodes, and then start all but one.
+    #[cfg(test)]
+    Blackout {
+        seconds: u64,
+    },
     Isolate,
     /// The node can send, and receives nothing.
     Deafen,
@@ -208,6 +213,8 @@ impl Fault {
             Self::Restarts { .. } => "series of 2,000 restarts",
             Self::Outage { seconds: ..3_600 } => "outage",
             Self::Outage { .. } => "outage of three hours",
+            #[cfg(test)]
+            Self::Blackout { .. } => "outage of all nodes",
             Self::Isolate | Self::Deafen | Self::Mute => "cut links",
             Self::BadNetwork { .. } => "bad network",
             Self::Pause => "pause",

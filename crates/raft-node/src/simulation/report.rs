@@ -16,6 +16,8 @@ pub(super) struct Report {
     pub(super) finding: Option<(&'static str, String)>,
     /// The number of faults of each kind that took effect.
     pub(super) faults: BTreeMap<&'static str, u64>,
+    /// The highest value of each measurement.
+    pub(super) maxima: BTreeMap<&'static str, u64>,
     pub(super) answers: u64,
     pub(super) duration: Duration,
     /// A hash of all answers and their times.

@@ -1,35 +1,20 @@
 //! The first entries of a new cluster: its command version and its identity.
 
-use crate::announcement::Announcement;
 use crate::engine::core::Core;
 use crate::entry::{Body, LoggedRequest};
 use crate::members::Identity;
-use raft::{Index, Payload, Role, Term};
-
-#[derive(Default)]
-pub(crate) struct Founding {
-    /// The last term in which this node, as the leader, has checked whether the cluster is new.
-    checked_term: Term,
-    /// While this node leads a cluster without an identity: its term, and the entry that it must apply before it
-    /// proposes one.
-    identity: Option<(Term, Index)>,
-}
+use raft::{Index, Payload};
 
 impl Core {
     /// Lets a new cluster begin with the latest command version that the nodes met so far understand. Must be called
     /// before a new leader takes any command.
     pub(super) fn propose_first_version(&mut self) {
-        let term = self.node.term();
-        if self.node.role() != Role::Leader
-            || std::mem::replace(&mut self.founding.checked_term, term) == term
-        {
-            return;
-        }
         let members = self.node.configuration().members();
         let versions = members.into_iter().filter_map(|node| self.peers.version(node));
         let version = versions.fold(self.own.version, u32::min);
         if version > self.members.version() && self.is_new_cluster() {
-            self.propose_own(Body::RaiseVersion(&version.to_le_bytes()), self.clock.now_ms());
+            // The timeline begins with the next entry, so this one has no time.
+            self.propose_own(Body::RaiseVersion(&version.to_le_bytes()), 0);
         }
     }
 
@@ -46,34 +31,20 @@ impl Core {
             && (base.next().0..=log.last().index.0).all(is_no_op)
     }
 
-    /// Gives the cluster its identity. A leader proposes one at most once, and only after it has applied all that
-    /// earlier leaders have committed, so the log never holds two.
-    pub(super) fn propose_identity(&mut self) {
-        let term = self.node.term();
-        if self.node.role() != Role::Leader || self.founding.identity == Some((term, Index(u64::MAX))) {
-            return;
-        }
-        let needed = self.founding.identity.filter(|(known, _)| *known == term);
-        let needed = needed.map_or(self.node.log().last().index, |(_, index)| index);
-        self.founding.identity = Some((term, needed));
-        if self.node.applied_index() < needed {
-            return;
-        }
-        let known = self.members.identity();
-        if known.cluster == 0 {
-            let time_ms = self.clock.now_ms();
+    /// Returns the cluster's identity, or a new one if it has none. The leader must have applied all entries of earlier
+    /// terms, so that the log never holds two.
+    pub(super) fn identity(&self, began_ms: u64) -> Identity {
+        let mut identity = self.members.identity();
+        if identity.cluster == 0 {
             #[allow(clippy::cast_possible_truncation, reason = "the lower half is random enough")]
-            let cluster = raft::draw::mix(self.own.disk as u64, time_ms).max(1);
-            let body = Announcement::of_identity(Identity { cluster, ..known }).encode();
-            if !self.propose_own(Body::Announce(&body), time_ms) {
-                return;
-            }
+            let disk = self.own.disk as u64;
+            identity.cluster = raft::draw::mix(disk, began_ms).max(1);
         }
-        self.founding.identity = Some((term, Index(u64::MAX)));
+        identity
     }
 
     /// Returns whether the protocol has taken the request.
-    fn propose_own(&mut self, body: Body<'_>, time_ms: u64) -> bool {
+    pub(super) fn propose_own(&mut self, body: Body<'_>, time_ms: u64) -> bool {
         let ticket = self.own_ticket();
         let request = LoggedRequest {
             time_ms,

@@ -9,4 +9,6 @@ mod summary;
 pub use format::{Backup, HEADER_BYTES, Writer};
 pub use restore::{Restore, RestoreError};
 pub use stamp::Stamp;
+#[cfg(feature = "server")]
+pub(crate) use stamp::freezer;
 pub use summary::{Refusal, Summary, check_replacement, choose, forgotten_source};

@@ -64,3 +64,10 @@ impl Stamp {
         }
     }
 }
+
+/// Returns a read that freezes the store of a node for a backup.
+#[cfg(feature = "server")]
+pub(crate) fn freezer(node: &Node<KeyValue>) -> impl Fn(&KeyValue) -> crate::Frozen + Clone + Send + use<> {
+    let clock = node.clock().clone();
+    move |store| crate::kv::snapshot::freeze_backup(store, Some(clock.offsets().max_ms))
+}

@@ -1,8 +1,8 @@
 //! HTTP API for operators: members, leadership, pauses, snapshots, backups.
 
-use crate::kv::backup::Stamp;
+use crate::RequestError;
+use crate::kv::backup::{Stamp, freezer};
 use crate::server::http::{ApiState, Failure, bad_request};
-use crate::{RequestError, StateMachine};
 use axum::Json;
 use axum::body::{Body, Bytes};
 use axum::extract::State;
@@ -159,7 +159,7 @@ pub(super) async fn backup(State(api): State<ApiState>) -> Result<Response, Fail
             format!("this node is sending {BACKUPS_MAX} backups: use another node, or try again later");
         Failure(StatusCode::SERVICE_UNAVAILABLE, text)
     })?;
-    let freeze = || api.requests.read(StateMachine::freeze);
+    let freeze = || api.requests.read(freezer(api.requests.node()));
     let (stamp, frozen) = Stamp::read(api.requests.node(), freeze).await?;
     let (sender, mut parts) = tokio::sync::mpsc::channel::<io::Result<Bytes>>(8);
     tokio::task::spawn_blocking(move || {

@@ -2,6 +2,7 @@
 
 use crate::RequestError;
 use crate::kv::{Reply, Request, find};
+use crate::server::redis::absolute_time::reply_to_date;
 use crate::server::redis::command_table::{command_table, is_connection_command, unknown};
 use crate::server::redis::scripts::JobResult;
 use crate::server::redis::sentinel::{self, Subscriptions};
@@ -102,7 +103,8 @@ impl Connection {
             }
             ("ONCE", [id, inner @ ..]) if !inner.is_empty() => {
                 let request = Box::new(Request::Run(inner.to_vec()));
-                self.submit(&Request::Once { id, request }).await
+                let reply = self.submit(&Request::Once { id, request }).await;
+                reply_to_date(inner[0], reply, || self.requests.node().clock().date_offset_ms())
             }
             (known, _) if is_connection_command(known) => wrong_arity(known),
             _ => unknown(name),
@@ -238,7 +240,7 @@ impl Connection {
             }
             Ok(request) => {
                 let reply = self.submit(&request).await;
-                transaction.finish(reply)
+                transaction.finish(reply, self.requests.node().clock().date_offset_ms())
             }
             Err(error) => error,
         };

@@ -1,7 +1,9 @@
 //! The reads of a pipeline. One confirmation by the leader serves all that follow each other.
 
 use crate::RequestError;
+use crate::clock::LogClock;
 use crate::kv::{KeyValue, Reply, ReplySize, Request, Spec, is_one_of};
+use crate::server::redis::absolute_time::reply_to_date;
 use crate::server::redis::large_replies::SMALL_REPLY_BYTES;
 use crate::server::redis::{Buffer, Connection, answer};
 use crate::server::resp::{Command, write_reply};
@@ -11,14 +13,15 @@ use std::sync::Arc;
 const LOGGED_READS_MAX: usize = 8;
 
 /// Returns the encoded replies of the first commands, and their number. It is 0 if the first reply is large.
-fn read_small(store: &KeyValue, commands: &[Command], time_ms: u64, protocol: u8) -> (Buffer, usize) {
-    let (mut replies, mut words) = (Buffer::default(), Vec::new());
+fn read_small(store: &KeyValue, commands: &[Command], clock: &LogClock, protocol: u8) -> (Buffer, usize) {
+    let (mut replies, mut words, time_ms) = (Buffer::default(), Vec::new(), clock.now_ms());
     for (count, command) in commands.iter().enumerate() {
         words.clear();
         words.extend(command.iter());
         let Some(reply) = store.query_small(&words, time_ms, SMALL_REPLY_BYTES) else {
             return (replies, count);
         };
+        let reply = reply_to_date(command.name(), reply, || clock.date_offset_ms());
         write_reply(&reply, protocol, &mut replies);
         // Writes wait while the store is read.
         if replies.len() > SMALL_REPLY_BYTES || Spec::of(&words).is_some_and(Spec::is_search) {
@@ -56,16 +59,16 @@ impl Connection {
         first: usize,
     ) -> Result<(Buffer, usize), RequestError> {
         let (requests, shared, protocol) = (&self.requests, &self.shared, self.version);
-        let inputs = || (commands.clone(), requests.leader_clock());
+        let inputs = || (commands.clone(), requests.node().clock().clone());
         let read = async {
             let (commands, clock) = inputs();
-            let small = move |store: &KeyValue| read_small(store, &commands[first..], clock(), protocol);
+            let small = move |store: &KeyValue| read_small(store, &commands[first..], &clock, protocol);
             if let done @ (_, 1..) = requests.read(small).await? {
                 return Ok(done);
             }
             let _turn = shared.large_replies.turn().await?;
             let (commands, clock) = inputs();
-            let large = move |store: &KeyValue| store.query(&commands[first].words(), clock());
+            let large = move |store: &KeyValue| store.query(&commands[first].words(), clock.now_ms());
             let mut reply = Buffer::default();
             write_reply(
                 &requests.read(large).await?.unwrap_or(Reply::Nothing),

@@ -1,6 +1,7 @@
 //! The watched keys and the queued commands of a client's transaction.
 
 use crate::kv::{Reply, Request, Watched, find};
+use crate::server::redis::absolute_time::reply_to_date;
 use crate::server::redis::command_table::{is_connection_command, unknown};
 use crate::server::redis::reply_without_store;
 use crate::server::redis::scripts::{Job, Scripts, Step, check_built_in};
@@ -50,7 +51,7 @@ impl Transaction {
     }
 
     /// Makes `EXEC` fail, and frees the memory.
-    fn fail(&mut self) {
+    pub(super) fn fail(&mut self) {
         *self = Self {
             queue: self.is_open().then(Vec::new),
             has_failed: true,
@@ -145,11 +146,15 @@ impl Transaction {
     }
 
     /// Returns the reply to `EXEC`, given that of the store.
-    pub(super) fn finish(self, reply: Reply) -> Reply {
+    pub(super) fn finish(self, reply: Reply, offset_ms: i64) -> Reply {
         let Reply::List(replies) = reply else { return reply };
         let mut replies = replies.into_iter();
         let all = self.queue.into_iter().flatten().map(|queued| match queued {
-            QueuedCommand::Run(_) | QueuedCommand::Script(_) => replies.next().unwrap_or(Reply::Nothing),
+            QueuedCommand::Run(command) | QueuedCommand::Script(command) => {
+                reply_to_date(command.name(), replies.next().unwrap_or(Reply::Nothing), || {
+                    offset_ms
+                })
+            }
             QueuedCommand::Answered(reply) => reply,
         });
         Reply::List(all.collect())

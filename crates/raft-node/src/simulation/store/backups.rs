@@ -1,7 +1,7 @@
 //! An operator who makes backups and salvages as `docs/recovery.md` says, with the code of the commands.
 
 use crate::kv::KeyValue;
-use crate::kv::backup::{Backup, HEADER_BYTES, Stamp, Summary, Writer, check_replacement, choose};
+use crate::kv::backup::{Backup, HEADER_BYTES, Stamp, Summary, Writer, check_replacement, choose, freezer};
 use crate::simulation::cluster::Disk;
 use crate::simulation::finding;
 use crate::simulation::operator::eventually;
@@ -48,7 +48,11 @@ impl File {
     pub(super) async fn download(cluster: &Cluster, node: NodeId) -> Option<Self> {
         let lineage = cluster.server(node).disk.lineage;
         let node = cluster.node(node)?;
-        let read = || node.read(|store| (store.freeze(), lists(store))).into_future();
+        let read = || {
+            let freeze = freezer(&node);
+            node.read(move |store| (freeze(store), lists(store)))
+                .into_future()
+        };
         let (stamp, (frozen, lists)) = Stamp::read(&node, read).await.ok()?;
         Some(Self::write(stamp, frozen, lists, lineage))
     }

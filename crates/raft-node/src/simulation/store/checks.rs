@@ -10,7 +10,6 @@ use crate::simulation::store::redis::Connection;
 use crate::simulation::store::{Cluster, compare};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::task::spawn_local;
 use tokio::time::sleep;
@@ -122,26 +121,28 @@ pub(super) async fn nobody_starves(cluster: &Cluster) -> Option<()> {
     Some(())
 }
 
-/// Sets all clocks a year ahead for a moment. Keys must expire normally afterwards.
+/// Sets all clocks a year ahead for a moment. That must end no key, and keys must expire normally afterwards.
 pub(super) async fn corrected_clocks(cluster: &Cluster) -> Option<()> {
-    // The jump makes the store forget the ids of `ONCE`.
+    // A date that a client sends meanwhile means something else.
     cluster.workload.history.take();
+    let mut connection = cluster.connect(cluster.random.pick(&cluster.ids()))?;
+    connection.ask("SET survivor 1 EX 60").await.ok()?;
+    sleep(Duration::from_millis(100)).await;
     for ahead_ms in [YEAR_MS, 0] {
         for node in cluster.ids() {
-            cluster
-                .server(node)
-                .machine
-                .clock_error_ms
-                .store(ahead_ms, Ordering::Relaxed);
+            cluster.set_clock(node, ahead_ms);
         }
         sleep(Duration::from_millis(2_100)).await;
         cluster.connect(cluster.ids()[0])?.ask("SET probe 4").await.ok()?;
     }
-    keys_expire_on_time(
-        cluster,
-        &mut cluster.connect(cluster.random.pick(&cluster.ids()))?,
-    )
-    .await;
+    let left = connection.ask("TTL survivor").await;
+    if !matches!(left, Ok(Reply::Number(54..=56))) {
+        finding(
+            "wrong time",
+            format!("the clocks were set, and the TTL is {left:?}"),
+        );
+    }
+    keys_expire_on_time(cluster, &mut connection).await;
     Some(())
 }
 

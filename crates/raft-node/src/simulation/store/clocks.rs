@@ -1,4 +1,4 @@
-//! Checks lifetimes on nodes whose clocks differ too little to count as wrong.
+//! Checks lifetimes on nodes whose clocks all differ a little.
 
 use crate::NodeId;
 use crate::kv::Reply;
@@ -6,7 +6,6 @@ use crate::simulation::plan::Plan;
 use crate::simulation::store::{Cluster, Store};
 use crate::simulation::{finding, operator, run_script};
 use std::rc::Rc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -20,7 +19,7 @@ const ACQUIRE: [&str; 4] = [
 
 const WAYS: &[&str] = ACQUIRE.split_at(if cfg!(feature = "scripts") { 4 } else { 1 }).0;
 
-/// A node's clock follows the log, so its own error shows only while the last entry that it has applied is old.
+/// A node must know the log's time even if the last entry that it has applied is old.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum When {
     AtOnce,
@@ -42,11 +41,7 @@ pub(super) async fn locks_last_their_lifetime(cluster: &Cluster) -> Option<()> {
 async fn set_clocks(cluster: &Cluster, ahead_ms: impl Fn(NodeId) -> i64) {
     cluster.workload.is_quiet.set(true);
     for node in cluster.ids() {
-        cluster
-            .server(node)
-            .machine
-            .clock_error_ms
-            .store(ahead_ms(node), Relaxed);
+        cluster.set_clock(node, ahead_ms(node));
     }
     sleep(Duration::from_millis(2_100)).await;
 }
@@ -55,7 +50,6 @@ async fn check_lock(cluster: &Cluster, node: NodeId, when: When, acquire: &str) 
     if when == When::AfterQuietTime {
         sleep(Duration::from_secs(20)).await;
     }
-    // Another leader would bring another clock.
     if when == When::AfterRestart && cluster.leader()?.id() != node {
         sleep(Duration::from_secs(7)).await;
         cluster.stop(node);
@@ -85,7 +79,6 @@ async fn check_lock(cluster: &Cluster, node: NodeId, when: When, acquire: &str) 
         );
     }
 
-    // While the log is ahead of the leader's clock, a second lasts 16 ms longer.
     sleep_until(answered + Duration::from_millis(1_030)).await;
     let read = if cfg!(feature = "scripts") && cluster.random.percent(70) {
         "EVAL return(redis.call('GET','lock')) 0"

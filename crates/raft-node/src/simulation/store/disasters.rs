@@ -15,7 +15,6 @@ use crate::simulation::{finding, report};
 use raft::{Index, NodeId};
 use std::cell::RefCell;
 use std::rc::Rc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -210,9 +209,7 @@ async fn restore(cluster: &Cluster, backup: &File, old: &[Disk]) -> Option<()> {
     let used = versions.map(|(_, index, _)| *index).max().unwrap_or(0);
     prepare(cluster, backup, &ids);
     for (node, disk) in ids.iter().zip(old) {
-        let mut server = cluster.server(*node);
-        server.before_restore = Some(disk.clone());
-        server.machine.clock_error_ms.store(0, Relaxed);
+        cluster.server(*node).before_restore = Some(disk.clone());
     }
     let history = History::of(backup.lists()).unwrap();
     cluster

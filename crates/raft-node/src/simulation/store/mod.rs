@@ -7,6 +7,7 @@ mod clients;
 mod clocks;
 mod disasters;
 mod history;
+mod lifetimes;
 mod redis;
 #[cfg(feature = "scripts")]
 mod scripts;
@@ -20,6 +21,7 @@ use crate::simulation::workload::Workload;
 use crate::simulation::{finding, report};
 use crate::{Index, Node, NodeId};
 use history::History;
+use lifetimes::Deadlines;
 use raft::draw::mix;
 use redis::Connection;
 use std::cell::{Cell, RefCell};
@@ -39,6 +41,9 @@ struct Store {
     hashes: Hashes,
     /// The [`clients`] begin no further request.
     is_quiet: Cell<bool>,
+    deadlines: Deadlines,
+    /// Only the client of [`lifetimes`] runs, and the last checks are left out.
+    has_only_lifetimes: bool,
 }
 
 impl Store {
@@ -47,6 +52,8 @@ impl Store {
             history: RefCell::new(Some(Rc::default())),
             hashes: Hashes::default(),
             is_quiet: Cell::new(false),
+            deadlines: Deadlines::default(),
+            has_only_lifetimes: false,
         }
     }
 }
@@ -62,9 +69,11 @@ impl Workload for Store {
     /// Creates a store that compares its changes with those of all other nodes.
     fn machine(&self, _node: NodeId, disk: &Disk) -> KeyValue {
         let (mut store, hashes, lineage) = (KeyValue::default(), self.hashes.clone(), disk.lineage);
+        let deadlines = self.deadlines.clone();
         store.listen(Box::new(move |event| {
             match event {
                 Heard::Changes(changes) => {
+                    deadlines.check_changes(changes);
                     let parts = changes
                         .iter()
                         .flat_map(|change| [Some(&change.key), change.value.as_ref()]);
@@ -86,7 +95,10 @@ impl Workload for Store {
     }
 
     fn start_clients(cluster: &Rc<Cluster>) {
-        clients::start(cluster);
+        lifetimes::start_client(cluster);
+        if !cluster.workload.has_only_lifetimes {
+            clients::start(cluster);
+        }
     }
 
     async fn probe(cluster: &Cluster, node: NodeId) -> Option<Index> {
@@ -100,6 +112,9 @@ impl Workload for Store {
     }
 
     async fn finish(cluster: &Cluster) {
+        if cluster.workload.has_only_lifetimes {
+            return tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+        }
         checks::healthy_cluster(cluster).await;
         if cfg!(feature = "scripts") && cluster.random.percent(10) {
             checks::nobody_starves(cluster).await;

@@ -8,7 +8,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 use tokio::time::Instant;
 
 /// The size of a log entry, less room for its header.
@@ -25,8 +24,7 @@ pub(super) struct Batch {
     pub(super) clients: Vec<Jobs>,
     pub(super) limits: Limits,
     pub(super) is_late: Arc<AtomicBool>,
-    /// How far the log's time is ahead of the clocks.
-    pub(super) ahead: Duration,
+    pub(super) date_offset_ms: i64,
     /// The turn that the transaction ends.
     pub(super) turn: Option<TurnId>,
     /// The keys of other turns.
@@ -126,7 +124,7 @@ impl Batch {
         outcome: &mut Outcome,
     ) -> Result<JobResult, StopReason> {
         let budget = Budget::new(self.limits, self.is_late.clone());
-        let result = job.run(&Context::new(view, budget, self.ahead));
+        let result = job.run(&Context::new(view, budget, self.date_offset_ms));
         let mut view = view.borrow_mut();
         let first_key = outcome.keys.len();
         outcome

@@ -8,7 +8,6 @@ use crate::server::resp::{Command, write_reply};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
 
 pub(in crate::server::redis) struct Job {
     pub(in crate::server::redis) steps: Vec<Step>,
@@ -43,8 +42,7 @@ pub(in crate::server::redis) enum JobResult {
 pub(super) struct Context {
     view: Rc<RefCell<View>>,
     pub(super) budget: Budget,
-    /// How far the log's time is ahead of the clocks.
-    ahead: Duration,
+    date_offset_ms: i64,
     /// The size of the store before the job.
     store_bytes: u64,
     argument_bytes: Cell<usize>,
@@ -59,11 +57,11 @@ impl Call {
 }
 
 impl Context {
-    pub(super) fn new(view: &Rc<RefCell<View>>, budget: Budget, ahead: Duration) -> Rc<Self> {
+    pub(super) fn new(view: &Rc<RefCell<View>>, budget: Budget, date_offset_ms: i64) -> Rc<Self> {
         Rc::new(Self {
             view: view.clone(),
             budget,
-            ahead,
+            date_offset_ms,
             store_bytes: view.borrow().store_bytes(),
             argument_bytes: Cell::default(),
         })
@@ -85,7 +83,7 @@ impl Context {
         let bytes = self.argument_bytes.get() + words.iter().map(|word| word.len()).sum::<usize>();
         self.argument_bytes.set(bytes);
         (self.budget).check(bytes <= self.budget.limits.memory_bytes, Limit::Memory)?;
-        let time = || Duration::from_millis(self.view.borrow_mut().use_time_ms()).saturating_sub(self.ahead);
+        let time = || absolute_time::date(self.view.borrow_mut().use_time_ms(), self.date_offset_ms);
         if let Some(reply) = reply_without_store(words, time) {
             return Ok(reply);
         }
@@ -94,10 +92,10 @@ impl Context {
                 "ERR This Redis command is not allowed from script".to_owned(),
             ));
         }
-        if self.ahead.as_secs() == 0 {
+        if self.date_offset_ms == 0 {
             return self.run(words);
         }
-        self.run(&absolute_time::to_log_time(Command::of(words), || self.ahead).words())
+        self.run(&absolute_time::to_log_time(Command::of(words), self.date_offset_ms).words())
     }
 
     fn run(&self, words: &[&[u8]]) -> Result<Reply, Failure> {
@@ -105,7 +103,8 @@ impl Context {
             self.budget.need_long()?;
         }
         let mut view = self.view.borrow_mut();
-        let reply = view.run(words);
+        let name = words.first().copied().unwrap_or_default();
+        let reply = absolute_time::reply_to_date(name, view.run(words), || self.date_offset_ms);
         let growth = view.store_bytes().saturating_sub(self.store_bytes);
         (self.budget).check(growth <= self.budget.limits.memory_bytes as u64, Limit::Memory)?;
         self.budget.step().map(|()| reply)

@@ -4,7 +4,6 @@
 //! it. Each long job has a queue of its own.
 
 use crate::RequestError;
-use crate::clock::CLOCK_TOLERANCE;
 use crate::kv::{KeyValue, Reply, Request, View};
 use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Outcome, StopReason};
 use crate::server::redis::scripts::budget::{LONG_LIMITS, SHORT_LIMITS, Timer};
@@ -138,10 +137,10 @@ enum NextAttempt {
     AfterTick,
 }
 
-/// Where a view's time comes from. A follower's clock is never used: it may be seconds off the one by which keys expire.
+/// Where a view's time comes from. A follower's clock is never used: it is a little behind, which would shorten lifetimes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ViewTime {
-    /// This node is the leader.
+    /// This node is the leader, and its timeline has begun.
     Clock,
     /// The leader has given it to an entry that was submitted after the jobs had arrived.
     Tick,
@@ -240,7 +239,8 @@ impl Queue {
         }
         let thread = self.threads.reserve(self.is_long(), limit / 2).await?;
         let timer = Timer::default();
-        let time = match (self.next, self.requests.is_leader(), take(&mut self.uses_time)) {
+        let keeps_time = self.requests.is_leader() && self.requests.node().clock().own_ms().is_some();
+        let time = match (self.next, keeps_time, take(&mut self.uses_time)) {
             (NextAttempt::AfterTick, ..) | (_, false, true) => ViewTime::Tick,
             (_, true, _) => ViewTime::Clock,
             (_, false, false) => ViewTime::Unknown,
@@ -248,15 +248,14 @@ impl Queue {
         let is_local =
             time != ViewTime::Tick && self.committed.is_some_and(|at| at.elapsed() < RECENT_COMMIT_AGE);
         let view = timeout(time_left(), self.view(time, is_local, &timer)).await;
-        let view = view.map_err(|_| Stop::NoLeader)??;
-        if time == ViewTime::Clock && !self.requests.is_leader() {
+        let Some(view) = view.map_err(|_| Stop::NoLeader)?? else {
             return Ok(());
-        }
+        };
         let batch = Batch {
             clients: self.clients.iter().map(|client| client.jobs.clone()).collect(),
             limits: if self.is_long() { LONG_LIMITS } else { SHORT_LIMITS },
             is_late: timer.is_late.clone(),
-            ahead: self.requests.node().clock().log_ahead(),
+            date_offset_ms: self.requests.node().clock().date_offset_ms(),
             turn: self.turn.as_ref().map(|turn| turn.id),
             reserved: (self.requests.turns()).reserved(self.turn.as_ref().map(|turn| &turn.keys)),
             keys_max: self.keys_max,
@@ -295,14 +294,21 @@ impl Queue {
         Ok(())
     }
 
-    async fn view(&self, time: ViewTime, is_local: bool, timer: &Timer) -> Result<View, RequestError> {
+    /// Returns `None` if another leader has taken over the time.
+    async fn view(
+        &self,
+        time: ViewTime,
+        is_local: bool,
+        timer: &Timer,
+    ) -> Result<Option<View>, RequestError> {
         let (clock, is_late) = (self.requests.node().clock().clone(), timer.is_late.clone());
         let uses_clock = time == ViewTime::Clock;
         if time == ViewTime::Tick {
             self.requests.tick(Instant::now()).await?;
         }
         // After a tick the jobs see its time. By the clock, further keys could be overdue each time.
-        let view = move |store: &KeyValue| store.view(if uses_clock { clock.now_ms() } else { 0 }, &is_late);
+        let view =
+            move |store: &KeyValue| Some(store.view(if uses_clock { clock.own_ms()? } else { 0 }, &is_late));
         // A node that has applied its own tick has everything that was committed before.
         if is_local || time == ViewTime::Tick {
             self.requests.check_data()?;
@@ -315,12 +321,7 @@ impl Queue {
 
     /// Returns whether the results could be different with the leader's time.
     fn depends_on_time(&self, attempt: &Attempt) -> bool {
-        let margin_ms = match attempt.changes {
-            // It fails if one of its keys has expired.
-            Changes::Transaction { .. } => 0,
-            Changes::None | Changes::Refused(_) => 2_000 * CLOCK_TOLERANCE.as_secs(),
-        };
-        let may_be_over = |first_ms: u64| self.requests.has_passed(first_ms.saturating_sub(margin_ms));
+        let may_be_over = |first_ms| self.requests.has_passed(first_ms);
         attempt.uses_time || attempt.first_expiry_ms.is_some_and(may_be_over)
     }
 
