@@ -57,7 +57,8 @@ impl WallClocks {
 
     /// Returns how far a clock is certainly ahead of the true time, in seconds.
     pub(crate) fn error_seconds(&self, time: Duration) -> i64 {
-        difference_ms(time, time.clamp(self.true_time.low, self.true_time.high)) / 1_000
+        let error_ms = difference_ms(time, time.clamp(self.true_time.low, self.true_time.high));
+        error_ms.saturating_add(500).div_euclid(1_000)
     }
 }
 

@@ -13,7 +13,8 @@ pub(crate) struct StatusLog {
     role: Option<(Role, Term)>,
     members: Option<Configuration>,
     leaderless_rounds: u32,
-    is_clock_wrong: bool,
+    /// The error of this machine's clock that was last logged, in seconds.
+    clock_error: i64,
     clocks_disagree: bool,
 }
 
@@ -48,7 +49,9 @@ impl StatusLog {
                     node.configuration().all_voters(),
                     peers.missing(node.configuration()),
                 );
-                if voters.contains(&node.id()) {
+                if voters.contains(&node.id()) && missing.is_empty() {
+                    log::info!("is in contact with all nodes, and waits for an election");
+                } else if voters.contains(&node.id()) {
                     log::warn!(
                         "is waiting for a majority of nodes {}; no contact with: {}",
                         list(&voters),
@@ -62,21 +65,21 @@ impl StatusLog {
         let Some((error, difference)) = peers.clock_errors(node.configuration()) else {
             return;
         };
-        if has_changed(
-            &mut self.is_clock_wrong,
-            error.unsigned_abs() >= CLOCK_ERROR_SECONDS_MIN,
-        ) {
-            if self.is_clock_wrong {
-                let (seconds, direction) = (
-                    error.unsigned_abs(),
-                    if error > 0 { "ahead of" } else { "behind" },
-                );
-                log::warn!(
-                    "this machine's clock is {seconds} s {direction} the majority's, and is ignored: set it right"
-                );
-            } else {
-                log::info!("this machine's clock agrees with the majority's");
-            }
+        let is_wrong = error.unsigned_abs() >= CLOCK_ERROR_SECONDS_MIN;
+        if is_wrong && error.abs_diff(self.clock_error) >= CLOCK_ERROR_SECONDS_MIN {
+            self.clock_error = error;
+            let (seconds, direction) = (
+                error.unsigned_abs(),
+                if error > 0 { "ahead of" } else { "behind" },
+            );
+            log::warn!(
+                "this machine's clock is {seconds} s {direction} the majority's, and is ignored: set it right"
+            );
+        } else if !is_wrong
+            && difference < CLOCK_ERROR_SECONDS_MIN
+            && std::mem::take(&mut self.clock_error) != 0
+        {
+            log::info!("this machine's clock agrees with the majority's");
         }
         if has_changed(&mut self.clocks_disagree, difference >= CLOCK_ERROR_SECONDS_MIN)
             && self.clocks_disagree

@@ -22,6 +22,10 @@ const LOST_AFTER_ROUNDS_MIN: u32 = 2;
 const LEGACY_AFTER_ROUNDS: u32 = 10;
 /// How long the reading of a peer's clock counts.
 const CLOCK_READING_TTL: Duration = Duration::from_secs(10);
+/// A hello that takes this much longer than usual has waited in a queue, so its time of the log is stale.
+const EXTRA_DELAY_MAX: Duration = Duration::from_millis(50);
+/// The usual delay rises by at most this with each hello.
+const USUAL_DELAY_STEP: Duration = Duration::from_millis(10);
 /// The number of messages that wait for a peer's hello. Raft repeats the ones that are dropped.
 const HELD_MESSAGES_MAX: usize = 8;
 /// The number of peers that are remembered. Senders beyond it are ignored.
@@ -32,7 +36,7 @@ const REFUSAL_LENGTH_MAX: usize = 500;
 pub(crate) struct Peers {
     own: Own,
     members: Members,
-    clock: LogClock,
+    pub(super) clock: LogClock,
     host: Arc<dyn Host>,
     peers: BTreeMap<NodeId, Peer>,
     started: Instant,
@@ -56,6 +60,7 @@ struct Peer {
     hello_sent: Option<Instant>,
     /// The peer's wall clock, and the longest that the hello with it can have been on its way.
     clock_reading: Option<(Reading, Duration)>,
+    usual_delay: Option<Duration>,
     /// The monotonic clock of the accepted start.
     uptime: Option<Reading>,
     has_recent_message: bool,
@@ -351,10 +356,14 @@ impl Peers {
         // The times in a hello are rounded down.
         let delay =
             (at.duration_since(self.started).saturating_sub(sent)).saturating_add(Duration::from_millis(1));
-        if let Some(peer) = self.peers.get_mut(&from) {
-            peer.clock_reading = Some((Reading { time, at }, delay));
-        }
-        if hello.timeline > 0 {
+        let Some(peer) = self.peers.get_mut(&from) else {
+            return;
+        };
+        peer.clock_reading = Some((Reading { time, at }, delay));
+        let usual =
+            (peer.usual_delay).map_or(delay, |usual| delay.min(usual.saturating_add(USUAL_DELAY_STEP)));
+        peer.usual_delay = Some(usual);
+        if hello.timeline > 0 && delay.saturating_sub(usual) <= EXTRA_DELAY_MAX {
             let is_from_leader = self.members.leader() == Some(from);
             (self.clock).hear(Term(hello.timeline), hello.log_time_ms, delay, is_from_leader);
         }

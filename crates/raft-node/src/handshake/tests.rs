@@ -1,7 +1,8 @@
 //! Tests the handshake with peers that the simulation does not have: earlier versions and other clusters.
 
 use crate::announcement::Announcement;
-use crate::clock::LogClock;
+use crate::clock::wall::Offsets;
+use crate::clock::{LogClock, Timeline, millis};
 use crate::engine::own::Own;
 use crate::handshake::Peers;
 use crate::handshake::hello::Hello;
@@ -32,6 +33,10 @@ impl Host for ManualClock {
 
 fn node(id: u32, identity: Identity) -> (Peers, Members, Arc<ManualClock>) {
     let host = Arc::new(ManualClock(Mutex::new(Instant::now())));
+    node_on(&host, id, identity)
+}
+
+fn node_on(host: &Arc<ManualClock>, id: u32, identity: Identity) -> (Peers, Members, Arc<ManualClock>) {
     let members = Members::on(host.clone(), []);
     members.set_configuration(configuration().members());
     members.set_identity(identity);
@@ -51,7 +56,7 @@ fn node(id: u32, identity: Identity) -> (Peers, Members, Arc<ManualClock>) {
             Duration::ZERO,
         ),
         members,
-        host,
+        host.clone(),
     )
 }
 
@@ -183,4 +188,32 @@ fn delayed_hello_from_an_earlier_disk_does_not_shut_out_the_present_one() {
     second.handle_hello(&first.outbox[0], &configuration()).unwrap();
     first.handle_hello(&second.outbox[1], &configuration()).unwrap();
     assert!(!members.has_same_disk(NodeId(2), 9));
+}
+
+#[test]
+fn hello_that_has_waited_in_a_queue_does_not_give_the_time_of_the_log() {
+    let host = Arc::new(ManualClock(Mutex::new(Instant::now())));
+    let [mut sender, mut paused] = [1, 2].map(|id| node_on(&host, id, Identity::default()).0);
+    let deliver = |from: &mut Peers, to: &mut Peers| {
+        for hello in std::mem::take(&mut from.outbox) {
+            assert!(to.handle_hello(&hello, &configuration()).is_ok());
+        }
+    };
+    sender.is_open(NodeId(2));
+    deliver(&mut sender, &mut paused);
+    deliver(&mut paused, &mut sender);
+    deliver(&mut sender, &mut paused);
+    let (term, offsets) = (raft::Term(2), Some(Offsets::default()));
+    let start = sender
+        .clock
+        .begin(term, &sender.wall_clocks(&configuration()).unwrap());
+    paused
+        .clock
+        .follow(millis(start.time), Timeline { term, offsets });
+    for (delay, expected) in [(8, None), (0, Some(millis(start.time) + 8_000))] {
+        sender.greet_members(&configuration());
+        *host.0.lock().unwrap() += Duration::from_secs(delay);
+        deliver(&mut sender, &mut paused);
+        assert_eq!(paused.clock.current_ms(), expected);
+    }
 }

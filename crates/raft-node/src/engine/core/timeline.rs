@@ -84,13 +84,21 @@ impl Core {
         if self.node.applied_index() < self.leadership.first_entry {
             return None;
         }
-        let was_stopped = self.clock.current_ms().is_none();
+        let known_ms = self.clock.current_ms().is_none().then(|| self.clock.now_ms());
         let reading = self.clock.begin(self.node.term(), &wall);
         let offsets = self.clock.offsets().of_next(&wall, reading.time, reading.at);
         self.propose_first_version();
-        self.propose_offsets(offsets, reading).then_some(())?;
+        self.propose_offsets(self.clock.offsets(), offsets, reading)
+            .then_some(())?;
+        if let Some(seconds @ 1..) =
+            known_ms.map(|known_ms| millis(reading.time).saturating_sub(known_ms) / 1_000)
+        {
+            log::info!(
+                "adds {seconds} s to the log's time, which have passed since its last entry by the clocks"
+            );
+        }
         if let seconds @ 1.. = wall.uncertainty().as_secs()
-            && was_stopped
+            && known_ms.is_some()
         {
             log::warn!(
                 "may not count all the time in which the nodes were stopped, because the clocks of those that are up differ \
@@ -107,12 +115,22 @@ impl Core {
         };
         let (wall, now) = (self.peers.wall_clocks(self.node.configuration()), self.host.now());
         let offsets = wall.map_or(known, |wall| known.adjusted(&wall, reading.time_at(now), now));
-        if offsets != known && self.propose_offsets(offsets, reading) {
+        if offsets != known && self.propose_offsets(known, offsets, reading) {
             self.leadership.timeline = Some((reading, offsets));
         }
     }
 
-    fn propose_offsets(&mut self, offsets: Offsets, start: Reading) -> bool {
+    fn propose_offsets(&mut self, known: Offsets, offsets: Offsets, start: Reading) -> bool {
+        if let seconds @ 1.. = offsets.date_ms.abs_diff(known.date_ms) / 1_000 {
+            let direction = if offsets.date_ms > known.date_ms {
+                "forward"
+            } else {
+                "back"
+            };
+            log::info!(
+                "finds that the clocks have moved {direction} by {seconds} s: dates follow them, and lifetimes do not"
+            );
+        }
         let (term, offsets) = (self.node.term(), Some(offsets));
         let announcement = Announcement {
             timeline: Some(Timeline { term, offsets }),

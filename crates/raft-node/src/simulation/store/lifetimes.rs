@@ -124,12 +124,18 @@ fn plan(seed: u64) -> Plan {
     let random = Random::new(seed);
     let (nodes, wrong) = (random.pick(&[3, 3, 3, 5]), random.pick(&[0, 1, 2]));
     let has_wrong_clock = random.percent(80);
-    let fault = || match random.below(16) {
-        0..=3 if has_wrong_clock => {
-            let error_ms = random.between(0..=1 << random.pick(&[4, 9, 11, 13, 15, 22, 40]));
-            let ahead_ms = random.pick(&[-1, 1]) * i64::try_from(error_ms).unwrap();
-            Fault::WrongClock { ahead_ms }
-        }
+    let usual_bits = random.pick(&[4, 9, 11, 15, 22, 40]);
+    let wrong_clock = || {
+        let bits = if random.percent(70) {
+            usual_bits
+        } else {
+            random.below(41)
+        };
+        let ahead_ms = random.pick(&[-1, 1]) * i64::try_from(random.between(0..=1 << bits)).unwrap();
+        Fault::WrongClock { ahead_ms }
+    };
+    let fault = || match random.below(18) {
+        0..=3 if has_wrong_clock => wrong_clock(),
         0 | 4 | 5 => Fault::Blackout {
             seconds: random.between(0..=30),
         },
@@ -157,10 +163,12 @@ fn plan(seed: u64) -> Plan {
         },
         then_wait_ms: random.between(1..=100 << random.below(8)),
     };
+    let first = (has_wrong_clock && random.percent(70)).then(wrong_clock);
+    let rest = (0..random.between(6..=16)).map(|_| fault());
     Plan {
         seed,
         nodes,
-        steps: (0..random.between(6..=16)).map(|_| step(fault())).collect(),
+        steps: first.into_iter().chain(rest).map(step).collect(),
     }
 }
 
