@@ -46,7 +46,8 @@ pub(super) fn to_log_time(command: Command, offset_ms: i64) -> Command {
         return command;
     };
     // Zero would be an error, not a time that has passed.
-    let time = (i128::from(date) * i128::from(unit_ms) - i128::from(offset_ms))
+    let time = (i128::from(date).saturating_mul(unit_ms.into()))
+        .saturating_sub(offset_ms.into())
         .max(1)
         .to_string();
     (words[unit], words[position]) = (name.as_bytes(), time.as_bytes());
