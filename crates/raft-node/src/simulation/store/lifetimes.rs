@@ -50,12 +50,12 @@ pub(super) fn start_client(cluster: &Rc<Cluster>) {
     let (cluster, random) = (cluster.clone(), cluster.random.fork());
     spawn_local(async move {
         for number in (0_u64..).take_while(|_| !cluster.workload.is_quiet.get()) {
-            sleep(random.millis(1..=1_000)).await;
             spawn_local(follow_key(
                 cluster.clone(),
                 random.fork(),
                 format!("life-{number}"),
             ));
+            sleep(random.millis(1..=1_000)).await;
             // Waiting requests would pile up during an outage.
             while cluster.leader().is_none() {
                 sleep(Duration::from_millis(100)).await;
