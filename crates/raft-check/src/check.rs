@@ -1,7 +1,7 @@
 //! Runs the parts of a check, several exams at a time.
 
 use crate::cluster_run::{self, Faults};
-use crate::exam::{Exam, Outcome, append_sentence, name_each_bug_once};
+use crate::exam::{CaseOutcomes, Exam, Outcome, append_sentence, name_each_bug_once};
 use crate::listen;
 use crate::missing::{self, needs_mapping};
 use crate::nodes::{Launch, Problem};
@@ -9,6 +9,7 @@ use crate::report::{Finding, Report, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Mapping, Spelling};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -70,6 +71,15 @@ impl Job {
             Self::ClusterRun(faults) => faults.needs(),
         }
     }
+
+    fn cases(&self, spelling: &Spelling) -> Vec<Self> {
+        match self {
+            Self::Exam(exam) => (exam.cases(spelling).into_iter())
+                .map(|case| Self::Exam(Box::new(case)))
+                .collect(),
+            Self::ClusterRun(faults) => vec![Self::ClusterRun(*faults)],
+        }
+    }
 }
 
 /// Returns the rules of all exams, and those of the cluster runs.
@@ -101,50 +111,24 @@ pub fn check(
     let is_chosen =
         |rule: &Rule| settings.only.is_empty() || settings.only.iter().any(|name| is_named(rule, name));
     let spelling = &listen::listen(launch, &settings.mapping, !settings.has_adapter)?;
-    let (mut jobs, others): (Vec<_>, Vec<_>) = (Job::all().into_iter())
+    let (mut jobs, mut others): (Vec<_>, Vec<_>) = (Job::all().into_iter())
         .filter(|job| applies(job, spelling))
         .partition(|job| is_chosen(&job.rule()));
-    // The cluster runs and the table take longest, so they start first.
-    jobs.sort_by_key(|job| match job {
-        Job::ClusterRun(_) => 0,
-        Job::Exam(exam) => 1 + u8::from(!exam.is_table()),
-    });
-    let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
-    let work = || {
-        let mut findings = Vec::new();
-        while let Some(job) = jobs.get(next.fetch_add(1, Ordering::Relaxed)) {
-            findings.push(run(job, launch, spelling, settings)?);
-            progress(done.fetch_add(1, Ordering::Relaxed) + 1, jobs.len());
-        }
-        Ok(findings)
-    };
-    let stop_others = |_: &Problem| next.store(jobs.len(), Ordering::Relaxed);
-    let outcomes = std::thread::scope(|scope| {
-        let workers: Vec<_> = (0..settings.jobs.max(1))
-            .map(|_| scope.spawn(|| work().inspect_err(stop_others)))
-            .collect();
-        let results = workers.into_iter().map(|worker| {
-            worker
-                .join()
-                .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-        });
-        results.collect::<Result<Vec<Vec<Outcome>>, Problem>>()
-    })?;
-    let mut outcomes: Vec<_> = outcomes.into_iter().flatten().collect();
+    // The cluster runs take longest, so they start first.
+    jobs.sort_by_key(|job| matches!(job, Job::Exam(_)));
+    let mut outcomes = run_all(&jobs, launch, spelling, settings, progress)?;
     name_each_bug_once(&mut outcomes);
-    let mut verdicts: BTreeMap<_, _> = (outcomes.iter())
+    let is_referred_to = |job: &Job| {
+        let mut simpler = outcomes
+            .iter()
+            .filter_map(|outcome| outcome.simpler_exam.as_ref());
+        simpler.any(|(name, _)| *name == job.rule().name)
+    };
+    others.retain(is_referred_to);
+    let verdicts: BTreeMap<_, _> = (run_all(&others, launch, spelling, settings, &|_, _| {})?.iter())
+        .chain(&outcomes)
         .map(|outcome| (outcome.finding.rule.name.clone(), outcome.finding.verdict))
         .collect();
-    for job in &others {
-        let name = job.rule().name;
-        if (outcomes
-            .iter()
-            .filter_map(|outcome| outcome.simpler_exam.as_ref()))
-        .any(|(simpler_exam, _)| *simpler_exam == name)
-        {
-            verdicts.insert(name, run(job, launch, spelling, settings)?.finding.verdict);
-        }
-    }
     let mut findings: Vec<_> = outcomes
         .into_iter()
         .map(|outcome| refer_to_simpler_exam(outcome, &verdicts))
@@ -171,6 +155,52 @@ pub fn check(
     })
 }
 
+/// Runs the cases of all jobs in order, several at a time. Returns an outcome for each job.
+fn run_all(
+    jobs: &[Job],
+    launch: &dyn Launch,
+    spelling: &Spelling,
+    settings: &Settings,
+    progress: &(dyn Fn(usize, usize) + Sync),
+) -> Result<Vec<Outcome>, Problem> {
+    let outcomes: Vec<Mutex<CaseOutcomes>> = jobs.iter().map(|_| Mutex::default()).collect();
+    let outcomes_of = |job: usize| outcomes[job].lock().unwrap_or_else(PoisonError::into_inner);
+    let mut cases = Vec::new();
+    for (number, job) in jobs.iter().enumerate() {
+        cases.extend(job.cases(spelling).into_iter().map(|case| (number, case)));
+    }
+    let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
+    let work = || loop {
+        let position = next.fetch_add(1, Ordering::Relaxed);
+        let Some((job, case)) = cases.get(position) else {
+            return Ok(());
+        };
+        if !outcomes_of(*job).are_final() {
+            let outcome = run(case, launch, spelling, settings)?;
+            outcomes_of(*job).insert(position, outcome);
+        }
+        if cases
+            .get(position + 1)
+            .is_none_or(|(following, _)| following != job)
+        {
+            progress(done.fetch_add(1, Ordering::Relaxed) + 1, jobs.len());
+        }
+    };
+    let stop_others = |_: &Problem| next.store(cases.len(), Ordering::Relaxed);
+    std::thread::scope(|scope| {
+        let workers: Vec<_> = (0..settings.jobs.max(1))
+            .map(|_| scope.spawn(|| work().inspect_err(stop_others)))
+            .collect();
+        workers.into_iter().try_for_each(|worker| {
+            worker
+                .join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })
+    })?;
+    let worst = |job| std::mem::take(&mut *outcomes_of(job)).into_worst();
+    Ok((0..jobs.len()).filter_map(worst).collect())
+}
+
 /// One bug fails many exams. Only the simplest of them explains it well, so the others point there.
 fn refer_to_simpler_exam(
     Outcome {
@@ -191,13 +221,14 @@ fn refer_to_simpler_exam(
             );
             return Finding::new(&finding.rule, Verdict::CannotTell, reason);
         }
-        (_, Verdict::Broken) => {}
+        (_, Verdict::Broken) | (Some(Verdict::Passed), Verdict::Passed) => {}
         (Some(Verdict::Passed), _) => {
             let advice =
                 format!("That step worked in `{name}`, so look at the messages that came before it here.");
             finding.reason = append_sentence(&what, &advice);
         }
         _ => {
+            finding.verdict = Verdict::CannotTell;
             finding.reason = append_sentence(
                 &what,
                 &format!("Settle `{name}` first, which is about that step."),

@@ -25,6 +25,8 @@ const SAMPLE_WRITES: usize = 8;
 const BURST_WRITES: usize = 6;
 /// Messages that follow each other within this time belong to the same round.
 const ROUND_TIME: Duration = Duration::from_millis(4);
+/// A full output buffer arrives within this time.
+const BURST_TIME: Duration = Duration::from_millis(200);
 const LEADERS: usize = 2;
 /// With more leaders than nodes, their ids cannot rise in step with their terms.
 const LEADERS_FOR_IDS: usize = NODES + 1;
@@ -136,6 +138,7 @@ pub(crate) fn listen(
         Ability::Adapter
     });
     probe::learn_vote_refusal(launch, &mut spelling)?;
+    probe::learn_replies_to_old_terms(launch, &mut spelling)?;
     if spelling.has(Ability::Replicates) {
         let messages: Vec<_> = fault_free_run
             .events
@@ -208,10 +211,16 @@ impl FaultFreeRun {
             other => other.map(|()| None)?,
         };
         let has_crashed = matches!(early_end, Some(Problem::Exit(_)));
+        let hang = (!has_crashed)
+            .then(|| listener.find_hang(has_own_clients))
+            .flatten();
+        if has_own_clients && listener.leader.is_none() && buffers_output(&listener.wire.transcript.events) {
+            let text = "the program's messages arrive in bursts, several elections at a time. Flush standard output \
+                        after each message";
+            return Err(Problem::Output(text.to_owned()));
+        }
         Ok(Self {
-            hang: (!has_crashed)
-                .then(|| listener.find_hang(has_own_clients))
-                .flatten(),
+            hang,
             persists: listener.ask_for_state(),
             events: std::mem::take(&mut listener.wire.transcript.events),
             supports: std::mem::take(&mut listener.wire.supports),
@@ -251,6 +260,42 @@ impl FaultFreeRun {
             (self.events.iter()).any(|event| matches!(event.meaning, Meaning::Answer(_, Answer::Written))),
         )
     }
+}
+
+/// Returns whether a node has ended a long silence with the vote requests of several elections at once.
+fn buffers_output(events: &[Event]) -> bool {
+    (0..NODES).any(|node| {
+        let own: Vec<_> = (events.iter())
+            .filter(|event| event.from == Endpoint::Node(node))
+            .collect();
+        let mut previous_end = Duration::ZERO;
+        own.chunk_by(|a, b| b.at - a.at < BURST_TIME).any(|burst| {
+            let (start, end) = (burst[0].at, burst[burst.len() - 1].at);
+            let silence = start - std::mem::replace(&mut previous_end, end);
+            let requests = burst.iter().filter_map(|event| event.request());
+            let terms: BTreeSet<_> = requests.map(|request| request.term).collect();
+            terms.len() >= 3 && silence > 5 * BURST_TIME && end - start < BURST_TIME
+        })
+    })
+}
+
+/// Returns whether a heartbeat had a commit index beyond all that its receiver had confirmed in that term.
+fn has_unconfirmed_heartbeat(transcript: &Transcript, kind: Kind) -> bool {
+    let mut confirmed = BTreeMap::<_, i64>::new();
+    transcript.events.iter().any(|event| {
+        if let Some(reply) = event.reply().filter(|reply| reply.is_success != Some(false))
+            && let Some((_, request)) = transcript.asked(reply)
+        {
+            // A reply that does not name its request may be for a longer one.
+            let end = if reply.is_paired { request.end() } else { i64::MAX };
+            let known = confirmed.entry((event.from, request.term)).or_default();
+            *known = end.max(*known);
+        }
+        event.request().is_some_and(|request| {
+            let known = confirmed.get(&(event.to, request.term)).copied();
+            request.kind == kind && request.is_idle() && request.commit > known.or(Some(0))
+        })
+    })
 }
 
 fn applies_batches_by_command(transcript: &Transcript) -> bool {
@@ -659,6 +704,10 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
         (
             Ability::ShortHeartbeats,
             sends(&|request| is_short(request) && request.entries.is_empty()),
+        ),
+        (
+            Ability::UnconfirmedHeartbeats,
+            has_unconfirmed_heartbeat(transcript, writer.heartbeat()),
         ),
     ];
     found

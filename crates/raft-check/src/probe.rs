@@ -95,6 +95,7 @@ pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -
                     term: request.term,
                     log: Vec::new(),
                     commit: 0,
+                    snapshot: 0,
                 };
                 found = Some((sample, body));
             }
@@ -105,6 +106,70 @@ pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -
     drop(wire);
     if let Some((sample, body)) = found {
         spelling.writer.add_reply(&spelling.reader, &sample, body);
+    }
+    Ok(())
+}
+
+/// In a calm cluster, a reply has the term of its request. Only a request from an old term shows how a snapshot is
+/// refused, and whether a second field with a term is the sender's own too.
+pub(crate) fn learn_replies_to_old_terms(
+    launch: &dyn Launch,
+    spelling: &mut Spelling,
+) -> Result<(), Problem> {
+    for kind in [Kind::PreVote, Kind::Vote, Kind::Snapshot] {
+        let Spelling { reader, writer, .. } = &*spelling;
+        let (first, index) = match kind {
+            Kind::Snapshot if writer.has_request(kind, true) => (kind, 5),
+            _ if writer.has_unclear_term(reader, kind) => (Kind::Vote, 0),
+            _ => continue,
+        };
+        let (mut wire, mut found) = (Wire::new(launch.nodes(), reader, 3), Vec::new());
+        let mut ask_twice = || {
+            wire.start(0)?;
+            wire.init(&[0], &Value::Null)?;
+            for (kind, from, term, case) in [
+                (first, 1, 27, ReplyCase::Accepted),
+                (kind, 2, 19, ReplyCase::Refused),
+            ] {
+                let request = Request {
+                    index,
+                    log_term: 2 * index,
+                    ..Request::new(kind, term)
+                };
+                let Some(mut written) = writer.request(reader, &request, (from, 0), 0) else {
+                    break;
+                };
+                written.body["msg_id"] = wire.next_id().into();
+                let sent = wire.record(
+                    Endpoint::Node(from),
+                    Endpoint::Node(0),
+                    &written.body,
+                    Meaning::Other,
+                );
+                wire.deliver(sent);
+                let has_new_term = |event: &&Event| event.reply().is_some_and(|reply| reply.term == Some(27));
+                let reply = reply_to(&mut wire, sent, ANSWER_TIMEOUT)?.filter(has_new_term);
+                let sample = Sample {
+                    from: 0,
+                    to: from,
+                    case,
+                    request,
+                    request_body: written.body,
+                    term: 27,
+                    log: Vec::new(),
+                    commit: 0,
+                    snapshot: 0,
+                };
+                let is_new = case == ReplyCase::Refused || !writer.has_reply(kind, case);
+                found.extend(reply.filter(|_| is_new).map(|event| (sample, event.body())));
+            }
+            Ok(())
+        };
+        none_if_crashed(ask_twice())?;
+        drop(wire);
+        for (sample, body) in found {
+            spelling.writer.add_reply(&spelling.reader, &sample, body);
+        }
     }
     Ok(())
 }
@@ -166,13 +231,26 @@ fn ask_copy(
     let (leader, term) = match log.last() {
         _ if sample.term > request.term => (rival, sample.term),
         Some(last) if last.term == request.term => (sample.to, last.term),
+        _ if sample.snapshot > 0 => (sample.to, request.term),
         _ => (rival, request.term - 1),
     };
+    let snapshot = Request {
+        index: sample.snapshot,
+        log_term: term_at(&sample.log, sample.snapshot).unwrap_or(0),
+        ..Request::new(Kind::Snapshot, term)
+    };
+    let after_snapshot = &log[prefix(log, snapshot.index).len()..];
     let setup = Request {
-        entries: log.iter().zip(values.iter().cycle()).map(with_value).collect(),
+        index: snapshot.index,
+        log_term: snapshot.log_term,
+        entries: after_snapshot
+            .iter()
+            .zip(values.iter().cycle())
+            .map(with_value)
+            .collect(),
         commit: Some(sample.commit.min(length(log))),
         ..Request::new(
-            if log.is_empty() {
+            if after_snapshot.is_empty() {
                 spelling.writer.heartbeat()
             } else {
                 Kind::Append
@@ -183,8 +261,13 @@ fn ask_copy(
     let mut ask = || {
         wire.start(node)?;
         wire.init(&[node], &Value::Null)?;
-        let needs_setup = !log.is_empty() || sample.term > request.term;
-        for setup in pieces(&setup, spelling).into_iter().filter(|_| needs_setup) {
+        let needs_append = !after_snapshot.is_empty() || sample.term > request.term;
+        let appends = pieces(&setup, spelling).into_iter().filter(|_| needs_append);
+        for setup in (snapshot.index > 0)
+            .then(|| snapshot.clone())
+            .into_iter()
+            .chain(appends)
+        {
             let Some(mut written) = spelling
                 .writer
                 .request(&spelling.reader, &setup, (leader, node), 0)
@@ -441,6 +524,7 @@ impl Probe<'_> {
                 term: self.term,
                 log: self.log.clone(),
                 commit: self.commit,
+                snapshot: 0,
             };
             // A wrong answer is for the exams to find. It is no sample of this case.
             let is_correct =

@@ -275,6 +275,12 @@ impl Nodes for Processes<'_> {
                     .map(|name| name.to_string_lossy())
                     .unwrap_or_default();
                 let advice = match error.kind() {
+                    io::ErrorKind::NotFound if name.contains('/') && Path::new(&*name).is_file() => {
+                        "its interpreter was not found. Check its first line, or put the interpreter before it".to_owned()
+                    }
+                    io::ErrorKind::NotFound if name.contains('/') => {
+                        "there is no such file. Build it first, or correct the path".to_owned()
+                    }
                     io::ErrorKind::NotFound => {
                         "there is no such program. For one in this directory, write ./ before its name"
                             .to_owned()

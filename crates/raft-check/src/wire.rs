@@ -5,7 +5,7 @@ use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request};
 use crate::nodes::{Nodes, Output, Problem};
 use crate::spelling::{Dialect, Read, Reader};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// The time in which a program must answer `init`. `cargo run` and `go run` may compile it first.
@@ -212,6 +212,8 @@ pub(crate) struct Wire<'a> {
     pub(crate) transcript: Transcript,
     bytes: usize,
     stderr_lines: BTreeMap<usize, u64>,
+    /// The nodes that have answered `crash`. Their processes may end.
+    crashed: BTreeSet<usize>,
     /// The optional messages that the program has named in `init_ok`.
     pub(crate) supports: Vec<String>,
     /// The number of the last client. Each request has its own, so that none looks like a retry.
@@ -232,6 +234,7 @@ impl<'a> Wire<'a> {
             transcript: Transcript::default(),
             bytes: 0,
             stderr_lines: BTreeMap::new(),
+            crashed: BTreeSet::new(),
             supports: Vec::new(),
             // Entries in exams come from the first clients.
             client: 100,
@@ -252,6 +255,7 @@ impl<'a> Wire<'a> {
 
     pub(crate) fn start(&mut self, node: usize) -> Result<(), Problem> {
         self.stderr_lines.remove(&node);
+        self.crashed.remove(&node);
         self.nodes.start(node)
     }
 
@@ -409,6 +413,7 @@ impl<'a> Wire<'a> {
                     "the program wrote a line of more than 1 MiB. End each message with a newline".to_owned();
                 return Err(Problem::Flood(self.with_stderr(node, text)));
             }
+            Some((node, Output::Exit(_))) if self.crashed.remove(&node) => return self.next(until),
             Some((node, Output::Exit(status))) => {
                 let text = format!("the program ended ({status})");
                 return Err(Problem::Exit(self.with_stderr(node, text)));
@@ -439,6 +444,8 @@ impl<'a> Wire<'a> {
             );
             return Err(Problem::Flood(self.with_stderr(node, text)));
         }
+        self.crashed
+            .extend((message["body"]["type"] == "crash_ok").then_some(node));
         // The pipe tells who sent it. A forwarded message may have a client as its `src`.
         let mut event = self.new_event(Endpoint::Node(node), self.endpoint(to), line);
         let (mut lines, count) = self.nodes.stderr(node);

@@ -139,6 +139,12 @@ impl<'a> Attempt<'a> {
     pub(super) fn run(&mut self, script: &[Line]) -> Result<(), StopReason> {
         match self.run_steps(script) {
             Ok(()) | Err(StopReason::Passed) => self.check_silences(),
+            // A program may refuse to start in a cluster of even size.
+            Err(StopReason::Problem(Problem::Exit(_)))
+                if self.peers.len().is_multiple_of(2) && self.own_term == 0 =>
+            {
+                Ok(())
+            }
             Err(stop @ StopReason::Wrong(_)) if !self.unusual_success.is_empty() => {
                 let unusual = std::mem::take(&mut self.unusual_success);
                 if leader_counts(self.launch, self.spelling, unusual)? {
@@ -306,6 +312,7 @@ impl<'a> Attempt<'a> {
             term: peer.term,
             log: peer.log.clone(),
             commit: peer.commit,
+            snapshot: peer.snapshot,
         };
         if peer.holds(sample.request.kind, case) {
             peer.held.push((number, sample));

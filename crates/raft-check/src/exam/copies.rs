@@ -67,7 +67,13 @@ fn is_equivalent(a: &Sample, b: &Sample) -> bool {
     let facts = |sample: &Sample| {
         let terms = |entries: &[Entry]| entries.iter().map(|entry| entry.term).collect::<Vec<_>>();
         let request = &sample.request;
-        let peer = (sample.from, sample.term, terms(&sample.log), sample.commit);
+        let peer = (
+            sample.from,
+            sample.term,
+            terms(&sample.log),
+            sample.commit,
+            sample.snapshot,
+        );
         (peer, request.kind, request.to_string(), terms(&request.entries))
     };
     facts(a) == facts(b)

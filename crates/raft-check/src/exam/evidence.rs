@@ -114,6 +114,13 @@ impl Attempt<'_> {
         Ok(())
     }
 
+    pub(super) fn wait_for_snapshot(&mut self, peer: usize) -> StepResult {
+        self.require(&format!("You sent {} no snapshot", name(peer)), |attempt| {
+            let mut held = attempt.peers[peer].held.iter();
+            held.any(|(_, held)| held.request.kind == Kind::Snapshot)
+        })
+    }
+
     /// Waits until the leader has nothing new for a peer, so that it has had its chance to make the exam's mistake.
     pub(super) fn wait_until_settled(&mut self, peer: usize) -> StepResult {
         let count = |attempt: &Self| attempt.peers[peer].offers.len();

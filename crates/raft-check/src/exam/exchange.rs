@@ -333,6 +333,7 @@ impl Attempt<'_> {
             term: request.term,
             log: prefix(&self.peers[peer].log, request.end()).to_vec(),
             commit: request.commit.unwrap_or(0),
+            snapshot: 0,
             request,
         };
         let usual = self

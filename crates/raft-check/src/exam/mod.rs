@@ -1,7 +1,9 @@
 //! Exams: short scripts in which the checker plays the peers of one fresh node.
 
 mod attempt;
+mod cases;
 mod commits;
+mod controls;
 mod copies;
 mod evidence;
 mod exchange;
@@ -11,14 +13,18 @@ mod peer;
 mod repeats;
 mod roles;
 mod script;
+mod small_logs;
+mod small_scripts;
 mod steps;
-mod table;
 
+pub(crate) use cases::CaseOutcomes;
 pub(crate) use experiments::takes_one_entry;
 pub(crate) use repeats::name_each_bug_once;
 
 use crate::exam::attempt::{Attempt, StopReason};
+use crate::exam::cases::Case;
 use crate::exam::copies::NodeCopies;
+use crate::exam::repeats::Overlap;
 use crate::exam::script::{Line, Step};
 use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
@@ -31,6 +37,8 @@ const ATTEMPTS_MAX: usize = 9;
 /// How often a wrong message must be seen, and how often an overdue one must be missed.
 const WRONG_ATTEMPTS_MIN: usize = 2;
 const OVERDUE_ATTEMPTS_MIN: usize = 3;
+
+const INSTALL_SNAPSHOT: &str = "install-snapshot";
 
 const EXAM_FILES: [&str; 7] = [
     include_str!("../../exams/elections.toml"),
@@ -62,9 +70,11 @@ pub(crate) struct Exam {
     /// A node that misreads a message may do the right thing by accident, so no guess is harmless.
     #[serde(default)]
     no_guesses: bool,
-    /// Instead of a script, it has the cells of this message.
-    table: Option<table::Message>,
-    /// For a cell, a sentence that names it.
+    /// Further scripts: those that are written out, and those of the enumeration.
+    #[serde(default, rename = "case")]
+    cases: Vec<Case>,
+    small_logs: Option<small_scripts::Group>,
+    /// For a case that overlaps other exams, a sentence that names it.
     #[serde(skip)]
     situation: Option<String>,
     #[serde(default, deserialize_with = "script::deserialize")]
@@ -79,16 +89,20 @@ pub(crate) struct Exam {
 /// The result of an exam, before it is compared with that of a simpler one.
 pub(crate) struct Outcome {
     pub(crate) finding: Finding,
-    /// A simpler exam that may fail for the same reason, and what the node has done in this one.
+    /// What the node has done wrong, without any explanation.
+    failure: String,
+    /// A simpler exam that may fail for the same reason, and what the node has done in this one. After a pass, an exam
+    /// without whose pass this one shows nothing, and why.
     pub(crate) simpler_exam: Option<(String, String)>,
-    /// The same for exams or topics that count only if they are part of the check.
-    overlap: Option<(Vec<String>, String)>,
+    /// Other exams may explain the failure, if they are part of the check.
+    overlap: Option<Overlap>,
 }
 
 impl From<Finding> for Outcome {
     fn from(finding: Finding) -> Self {
         Self {
             finding,
+            failure: String::new(),
             simpler_exam: None,
             overlap: None,
         }
@@ -97,6 +111,10 @@ impl From<Finding> for Outcome {
 
 const fn three() -> usize {
     3
+}
+
+fn sends(script: &[Line], kind: Kind) -> bool {
+    (script.iter()).any(|line| matches!(line.step, Step::Send(_, send) if send.kind == kind))
 }
 
 impl Exam {
@@ -115,87 +133,35 @@ impl Exam {
 
     /// What the program must be able to do, the most basic first.
     pub(crate) fn needs(&self) -> Vec<Ability> {
-        let mut needs: Vec<_> = (self.script.iter())
-            .flat_map(|line| line.step.needs())
-            .chain(self.needs.clone())
-            .chain(self.cells().flat_map(|cell| cell.needs()))
-            .collect();
-        let asks_for_vote = |line: &Line| matches!(line.step, Step::Send(_, send) if send.kind == Kind::Vote);
-        if needs.contains(&Ability::Replicates) && self.script.iter().any(asks_for_vote) {
-            needs.push(Ability::NamesLastEntry);
+        let mut needs = self.needs.clone();
+        for script in self.cases.iter().map(|case| &case.script).chain([&self.script]) {
+            let own: Vec<_> = script.iter().flat_map(|line| line.step.needs()).collect();
+            if own.contains(&Ability::Replicates) && sends(script, Kind::Vote) {
+                needs.push(Ability::NamesLastEntry);
+            }
+            needs.extend(own);
+        }
+        if self.small_logs.is_some() {
+            needs.extend(script::NEEDED_FOR_ENTRIES);
         }
         needs.sort();
         needs.dedup();
         needs
     }
 
-    pub(crate) const fn is_table(&self) -> bool {
-        self.table.is_some()
-    }
-
-    fn cells(&self) -> impl Iterator<Item = Self> {
-        self.table
-            .into_iter()
-            .flat_map(table::Message::cells)
-            .map(|cell| Self {
-                nodes: cell.nodes,
-                table: None,
-                situation: Some(cell.situation),
-                script: script::parse(&cell.script).expect("the table is part of this crate"),
-                ..self.clone()
-            })
-    }
-
+    /// Runs one of [`Self::cases`].
     pub(crate) fn run_attempts(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
-        if self.is_table() {
-            return self.run_cells(launch, spelling);
-        }
-        let outcome = self.run_script(launch, spelling)?;
-        if outcome.finding.verdict == Verdict::Broken
-            && self.script.iter().any(|line| line.step == Step::Restart)
-        {
-            let mut control = self.without_restarts().run_script(launch, spelling)?;
-            if control.finding.verdict == Verdict::Broken {
-                let causes = [
-                    "elections",
-                    "replication",
-                    "install-snapshot",
-                    "append-into-snapshot",
-                    "follower-applies",
-                ];
-                control.overlap = Some((causes.map(str::to_owned).into(), control.finding.reason.clone()));
-                return Ok(control);
+        let mut outcome = self.run_script(launch, spelling)?;
+        match outcome.finding.verdict {
+            Verdict::Broken => return Ok(self.earlier_failure(launch, spelling)?.unwrap_or(outcome)),
+            Verdict::Passed if sends(&self.script, Kind::Snapshot) && self.rule.name != INSTALL_SNAPSHOT => {
+                let doubt =
+                    "You did nothing wrong, but you were not seen to install any snapshot of the checker.";
+                outcome.simpler_exam = Some((INSTALL_SNAPSHOT.to_owned(), doubt.to_owned()));
             }
+            _ => {}
         }
         Ok(outcome)
-    }
-
-    /// If the node fails this too, its persistence is not to blame.
-    fn without_restarts(&self) -> Self {
-        let lines = self.script.iter().filter(|line| line.step != Step::Restart);
-        Self {
-    rule: Rule { title: "The state must be right before a restart".to_owned(), card: None, ..self.rule.clone() },
-    script: lines.map(|line| Line { why: None, hint: None, ..line.clone() }).collect(),
-    why: "That happens without a restart, too.".to_owned(),
-    hint: "Your state is already wrong in memory. See how these messages change your term, vote and log.".to_owned(),
-    ..self.clone()
-  }
-    }
-
-    /// Returns the first cell that is broken, or else the first that was not passed.
-    fn run_cells(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
-        let mut doubt = None;
-        for cell in self.cells() {
-            let outcome = cell.run_script(launch, spelling)?;
-            match outcome.finding.verdict {
-                Verdict::Passed => {}
-                Verdict::Broken => return Ok(outcome),
-                // What keeps two cells from their point would hold up the others as long.
-                _ if doubt.is_some() => break,
-                _ => doubt = Some(outcome),
-            }
-        }
-        Ok(doubt.unwrap_or_else(|| Finding::new(&self.rule, Verdict::Passed, "").into()))
     }
 
     /// Runs the script until its result is clear. Timing may disturb an attempt, so a failure must repeat to count, and
@@ -325,11 +291,10 @@ impl Exam {
         let mut finding = self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, what));
         finding.trace = None;
         Outcome {
-            finding,
-            overlap: None,
             simpler_exam: simpler_exam
                 .filter(|name| *name != self.rule.name)
                 .map(|name| (name.to_owned(), what.to_owned())),
+            ..finding.into()
         }
     }
 
@@ -361,7 +326,8 @@ impl Exam {
         Outcome {
             finding: self.downgrade_if_guessed(attempt, finding, &what),
             simpler_exam: None,
-            overlap: self.situation.as_ref().map(|_| (Vec::new(), what)),
+            overlap: self.situation.as_ref().map(|_| Overlap::SameFailure),
+            failure: what,
         }
     }
 
@@ -390,8 +356,9 @@ impl Exam {
         let simpler_exam =
             simpler_exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
         Outcome {
-            overlap: self.situation.as_ref().map(|_| (line.like.clone(), what.clone())),
-            simpler_exam: simpler_exam.map(|name| (name.to_owned(), what)),
+            overlap: self.situation.as_ref().map(|_| Overlap::SameFailure),
+            simpler_exam: simpler_exam.map(|name| (name.to_owned(), what.clone())),
+            failure: what,
             finding,
         }
     }

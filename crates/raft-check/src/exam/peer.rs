@@ -1,7 +1,7 @@
 //! A peer that the checker plays: a follower as Figure 2 describes it.
 
 use crate::exam::script::Behaviour;
-use crate::message::{Entry, Kind, Request, prefix, term_at};
+use crate::message::{Entry, Kind, Request, length, prefix, term_at};
 use crate::spelling::{ReplyCase, Sample};
 use std::collections::BTreeSet;
 
@@ -10,6 +10,8 @@ pub(super) struct Peer {
     pub(super) term: i64,
     pub(super) log: Vec<Entry>,
     pub(super) commit: i64,
+    /// The last index of its snapshot. Only the term of the last entry up to there is known.
+    pub(super) snapshot: i64,
     /// How it treats vote requests, and how it treats a leader's. `None` loses them.
     pub(super) votes: Option<Behaviour>,
     pub(super) follows: Option<Behaviour>,
@@ -62,7 +64,9 @@ impl Peer {
             (Kind::Vote, _) if behaviour == Behaviour::RefusesVotes => ReplyCase::Refused,
             (Kind::Append, None) if self.log.is_empty() => ReplyCase::EmptyLog,
             (Kind::Append, None) => ReplyCase::TooShort,
-            (Kind::Append, Some(term)) if request.index > 0 && term != request.log_term => {
+            (Kind::Append, Some(term))
+                if request.index >= self.snapshot.max(1) && term != request.log_term =>
+            {
                 ReplyCase::Conflict
             }
             (Kind::Append, _) if self.limit.is_some_and(|limit| request.end() > limit) => return None,
@@ -70,7 +74,7 @@ impl Peer {
                 self.append(request);
                 ReplyCase::Accepted
             }
-            (Kind::Snapshot, term) => {
+            (Kind::Snapshot, term) if request.index > self.snapshot => {
                 if term != Some(request.log_term) {
                     let unknown = Entry {
                         term: request.log_term,
@@ -78,6 +82,8 @@ impl Peer {
                     };
                     self.log = vec![unknown; usize::try_from(request.index.min(1_000)).unwrap_or(0)];
                 }
+                self.snapshot = request.index.min(length(&self.log));
+                self.commit = self.commit.max(self.snapshot);
                 ReplyCase::Accepted
             }
             _ => ReplyCase::Accepted,
@@ -85,7 +91,7 @@ impl Peer {
     }
 
     fn append(&mut self, request: &Request) {
-        for (index, entry) in request.numbered().filter(|(index, _)| *index > 0) {
+        for (index, entry) in request.numbered().filter(|(index, _)| *index > self.snapshot) {
             if term_at(&self.log, index) != Some(entry.term) {
                 self.log.truncate(prefix(&self.log, index - 1).len());
                 self.log.push(entry);

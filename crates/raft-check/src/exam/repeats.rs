@@ -1,9 +1,34 @@
-//! Keeps exams that overlap others from naming the same bug again.
+//! Keeps exams that overlap others from naming the same failure again.
 
 use crate::exam::{Exam, Outcome};
 use crate::report::Verdict;
 
-/// Lets each broken exam with [`Outcome::overlap`] point to the first one that explains it.
+/// The exams and topics that show whether a node's state is right without any restart.
+const STATE_IN_MEMORY: [&str; 5] = [
+    "elections",
+    "replication",
+    "install-snapshot",
+    "append-into-snapshot",
+    "follower-applies",
+];
+
+/// Which other broken exams explain a failure.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Overlap {
+    /// Those in which the node has done the same.
+    SameFailure,
+    /// Those of [`STATE_IN_MEMORY`] too.
+    StateInMemory,
+}
+
+/// Leaves out what differs between exams: numbers, the letters of peers, and standard error.
+fn symptom(outcome: &Outcome) -> Vec<&str> {
+    let line = outcome.failure.lines().next().unwrap_or_default();
+    let words = line.split(|character: char| !character.is_alphabetic());
+    words.filter(|word| word.len() > 1).collect()
+}
+
+/// Lets each broken exam with an [`Overlap`] point to the first one that explains it.
 pub(crate) fn name_each_bug_once(outcomes: &mut [Outcome]) {
     let is_broken = |outcome: &Outcome| outcome.finding.verdict == Verdict::Broken;
     if outcomes.iter().all(|outcome| outcome.overlap.is_none()) {
@@ -15,16 +40,10 @@ pub(crate) fn name_each_bug_once(outcomes: &mut [Outcome]) {
             .iter()
             .position(|exam| exam.rule.name == outcome.finding.rule.name)
     };
-    outcomes.sort_by_cached_key(|outcome| {
-        (
-            outcome.overlap.is_some(),
-            outcome.finding.rule.topic,
-            position(outcome),
-        )
-    });
+    outcomes.sort_by_cached_key(|outcome| (outcome.overlap, outcome.finding.rule.topic, position(outcome)));
     for number in 0..outcomes.len() {
         let (earlier, outcome) = (&outcomes[..number], &outcomes[number]);
-        let Some((names, what)) = outcome.overlap.as_ref().filter(|_| is_broken(outcome)) else {
+        let Some(overlap) = outcome.overlap.filter(|_| is_broken(outcome)) else {
             continue;
         };
         // Cluster runs differ each time, so nothing points to them.
@@ -38,14 +57,14 @@ pub(crate) fn name_each_bug_once(outcomes: &mut [Outcome]) {
             broken().find(|simpler| simpler.finding.rule.name == *name)
         };
         let explains = |other: &&Outcome| {
-            let rule = &other.finding.rule;
-            rule.title == outcome.finding.rule.title
-                || names.iter().any(|name| rule.is_named(name))
-                || other.overlap.is_some() && cause_of(other).is_none()
+            let is_about_memory = STATE_IN_MEMORY
+                .iter()
+                .any(|name| other.finding.rule.is_named(name));
+            symptom(other) == symptom(outcome) || overlap == Overlap::StateInMemory && is_about_memory
         };
         if let Some(other) = broken().find(explains) {
             let name = cause_of(other).unwrap_or(other).finding.rule.name.clone();
-            outcomes[number].simpler_exam = Some((name, what.clone()));
+            outcomes[number].simpler_exam = Some((name, outcome.failure.clone()));
         }
     }
 }

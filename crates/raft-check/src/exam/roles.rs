@@ -94,6 +94,28 @@ impl Attempt<'_> {
         result
     }
 
+    /// A node may change its role within a term, for example as a leader that hears no majority. Its vote must stay.
+    pub(super) fn keep_refusing(&mut self, peer: usize) -> StepResult {
+        let (term, until) = (self.peers[peer].term, self.wire.now() + 5 * self.spelling.timeout);
+        let send = Send {
+            kind: Kind::Vote,
+            ..Send::HEARTBEAT
+        };
+        self.require_term(self.last_term_mapping().0)?;
+        let first = self.wire.transcript.events.len();
+        while self.own_term <= term && self.wire.now() < until {
+            self.ask(peer, send)?;
+            self.proof_event = self.wait(self.spelling.timeout / 4, |_, event| {
+                let reply = event.reply().filter(|reply| reply.request >= first);
+                reply.is_some_and(|reply| reply.is_success == Some(true) && reply.term <= Some(term))
+            })?;
+            if self.proof_event.is_some() {
+                return wrong(format!("You granted {}'s vote request.", name(peer)));
+            }
+        }
+        self.require_sign_of_life(self.spelling.timeout)
+    }
+
     pub(super) fn campaign_despite(&mut self, peer: usize, kind: Kind) -> StepResult {
         let (limit, send) = (
             self.spelling.overdue(),
@@ -213,10 +235,7 @@ impl Attempt<'_> {
                 None if self.sent_term > term => return self.require_sign_of_life(Duration::ZERO),
                 Some(request) if request.term <= term && self.wire.now() <= until => {}
                 Some(request) if request.term <= term && request.kind.is_from_leader() => {
-                    let seconds = limit.as_secs_f64();
-                    return Err(StopReason::Overdue(format!(
-                        "{seconds:.1} s later, you still acted as the leader of term {term}."
-                    )));
+                    return Err(overdue(&format!("You did not stop leading term {term}"), limit));
                 }
                 _ => break,
             }

@@ -3,6 +3,26 @@
 use crate::message::Kind;
 use crate::spelling::Ability;
 use serde::{Deserialize, Deserializer};
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+pub(super) const NEEDED_FOR_ENTRIES: [Ability; 5] = [
+    Ability::Campaigns,
+    Ability::Votes,
+    Ability::Leads,
+    Ability::Follows,
+    Ability::Replicates,
+];
+
+#[derive(Deserialize)]
+struct Explanation {
+    why: String,
+    hint: String,
+}
+
+static EXPLANATIONS: LazyLock<BTreeMap<String, Explanation>> = LazyLock::new(|| {
+    toml::from_str(include_str!("../../exams/explanations.toml")).expect("the file is part of this crate")
+});
 
 #[derive(Clone)]
 pub(super) struct Line {
@@ -12,8 +32,6 @@ pub(super) struct Line {
     /// What replaces the exam's `why` and `hint` if this step fails.
     pub(super) why: Option<String>,
     pub(super) hint: Option<String>,
-    /// The exams that check the same in one situation.
-    pub(super) like: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,7 +95,10 @@ pub(super) enum Step {
     Release(usize, bool),
     /// Delivers refusals with the peer's term instead, as if the requests had been delayed.
     ReleaseRefusals(usize),
+    /// The same for its replies to snapshots alone.
+    RefuseSnapshot(usize),
     WaitUntilSettled(usize),
+    WaitForSnapshot(usize),
     StillInTerm(i64),
     TimeOut {
         term: i64,
@@ -87,9 +108,12 @@ pub(super) enum Step {
     /// Delivers the votes that are held, and waits until the node leads.
     Win,
     KeepVoting(usize),
+    KeepRefusing(usize),
     ReplyHasTerm,
     /// Checks the index of the last entry in the latest vote request.
     LastIndex(i64),
+    /// The same with the index and term of each entry that may be the last.
+    LastEntry(Vec<(i64, i64)>),
     PauseService,
     /// Waits until a peer holds this many replies to appends, or has seen nothing more for a while.
     WaitUntilHeld(usize, usize),
@@ -126,7 +150,7 @@ pub(super) enum Step {
     CampaignWithWrite,
     Wait,
     WaitBriefly,
-    WaitForLease,
+    WaitForTimeouts(u32),
     LateInit,
     Restart,
     TakeSnapshot,
@@ -138,7 +162,10 @@ impl Step {
     pub(super) const fn reveals_log_end(&self) -> bool {
         matches!(
             self,
-            Self::Campaign { last: Some(_), .. } | Self::LastTerm(_) | Self::CampaignWithWrite
+            Self::Campaign { last: Some(_), .. }
+                | Self::LastTerm(_)
+                | Self::LastEntry(_)
+                | Self::CampaignWithWrite
         )
     }
 
@@ -148,7 +175,11 @@ impl Step {
             Self::Send(_, send) => send.expected == ExpectedReply::No,
             _ => matches!(
                 self,
-                Self::NotLead(_) | Self::CommitNothingElse | Self::ConfirmNothingElse | Self::Answer(_)
+                Self::NotLead(_)
+                    | Self::KeepRefusing(_)
+                    | Self::CommitNothingElse
+                    | Self::ConfirmNothingElse
+                    | Self::Answer(_)
             ),
         }
     }
@@ -175,7 +206,9 @@ impl Step {
                 _ => "append",
             },
             Self::Campaign { last: None, .. } => "new-term",
-            Self::Campaign { .. } | Self::LastTerm(_) | Self::CampaignWithWrite => "append",
+            Self::Campaign { .. } | Self::LastTerm(_) | Self::LastEntry(_) | Self::CampaignWithWrite => {
+                "append"
+            }
             Self::Lead(_) => "majority-wins",
             Self::CatchUp(_) => "lagging-follower",
             Self::Confirm => "majority-commits",
@@ -190,9 +223,7 @@ impl Step {
             ReportsState, Snapshots, Votes,
         };
         match self {
-            Self::Is { log: Some(log), .. } if !log.is_empty() => {
-                vec![Campaigns, Votes, Leads, Follows, Replicates]
-            }
+            Self::Is { log: Some(log), .. } if !log.is_empty() => NEEDED_FOR_ENTRIES.into(),
             Self::Send(_, send) if send.kind == Kind::Vote => vec![Campaigns, Votes],
             Self::Send(_, send) if send.kind == Kind::Snapshot => vec![Snapshots],
             Self::Send(..) | Self::SetBehaviour(_, Behaviour::Follows) => {
@@ -233,7 +264,11 @@ pub(super) fn parse(text: &str) -> Result<Vec<Line>, String> {
         match (line.split_once(": "), script.last_mut()) {
             (Some(("why", text)), Some(last)) => last.why = Some(text.to_owned()),
             (Some(("hint", text)), Some(last)) => last.hint = Some(text.to_owned()),
-            (Some(("like", names)), Some(last)) => last.like = names.split(' ').map(str::to_owned).collect(),
+            (Some(("see", name)), Some(last)) => {
+                let Explanation { why, hint } =
+                    EXPLANATIONS.get(name).ok_or(format!("no explanation: {name}"))?;
+                (last.why, last.hint) = (Some(why.clone()), Some(hint.clone()));
+            }
             _ if line.is_empty() => {}
             _ => {
                 let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
@@ -242,7 +277,6 @@ pub(super) fn parse(text: &str) -> Result<Vec<Line>, String> {
                     step: step(&words).ok_or_else(|| format!("not a step: {line}"))?,
                     why: None,
                     hint: None,
-                    like: Vec::new(),
                 });
             }
         }
@@ -274,6 +308,16 @@ fn step(words: &[&str]) -> Option<Step> {
         ["you", "campaign", "while", from, "asks"] => Step::CampaignDespite(peer(from)?, Kind::Vote),
         ["that", "reply", "has", "your", "term"] => Step::ReplyHasTerm,
         ["your", "log", "ends", "at", index] => Step::LastIndex(number(index)?),
+        ["your", "log", "ends", "at", ref ends @ ..] => {
+            let end = |words: &[&str]| match *words {
+                [index, "of", "term", term] => Some((number(index)?, number(term)?)),
+                _ => None,
+            };
+            Step::LastEntry(ends.split(|word| *word == "or").map(end).collect::<Option<_>>()?)
+        }
+        ["you", "keep", "refusing", from] => Step::KeepRefusing(peer(from)?),
+        [from, "refuses", "the", "snapshot"] => Step::RefuseSnapshot(peer(from)?),
+        ["wait", "until", from, "holds", "a", "snapshot"] => Step::WaitForSnapshot(peer(from)?),
         ["your", "service", "pauses"] => Step::PauseService,
         ["you", "are", "still", "in", "term", term] => Step::StillInTerm(number(term)?),
         ["you", "time", "out", "after", "term", term, ref rest @ ..] => Step::TimeOut {
@@ -310,7 +354,8 @@ fn step(words: &[&str]) -> Option<Step> {
         ["read"] => Step::Read,
         ["wait"] => Step::Wait,
         ["wait", "briefly"] => Step::WaitBriefly,
-        ["wait", "until", "a", "lease", "ends"] => Step::WaitForLease,
+        ["wait", "until", "a", "lease", "ends"] => Step::WaitForTimeouts(2),
+        ["wait", "for", count, "timeouts"] => Step::WaitForTimeouts(count.parse().ok()?),
         ["wait", "before", "init"] => Step::LateInit,
         ["wait", "until", from, "holds", count] => Step::WaitUntilHeld(peer(from)?, count.parse().ok()?),
         ["wait", "until", from, "gets", "nothing", "new"] => Step::WaitUntilSettled(peer(from)?),

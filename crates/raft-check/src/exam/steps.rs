@@ -5,6 +5,7 @@ use crate::exam::exchange::ANSWER_TIMEOUT;
 use crate::exam::script::{Behaviour, Step};
 use crate::message::{Answer, Endpoint, Kind, Meaning, Request, prefix};
 use crate::spelling::{Ability, ReplyCase};
+use crate::wire::Event;
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -38,21 +39,23 @@ impl Attempt<'_> {
                 .iter()
                 .for_each(|peer| self.peers[*peer].set_behaviour(behaviour)),
             Step::Release(peer, only_old) => return self.release(peer, only_old),
-            Step::ReleaseRefusals(peer) => {
-                let term = self.peers[peer].term;
-                for (_, held) in &mut self.peers[peer].held {
-                    (held.case, held.term) = (ReplyCase::Refused, term);
-                }
-                return self.release(peer, false);
+            Step::ReleaseRefusals(peer) => return self.release_refusals(peer),
+            Step::RefuseSnapshot(peer) => {
+                let held = &mut self.peers[peer].held;
+                held.retain(|(_, held)| held.request.kind == Kind::Snapshot);
+                return self.release_refusals(peer);
             }
+            Step::WaitForSnapshot(peer) => return self.wait_for_snapshot(peer),
             Step::WaitUntilHeld(peer, count) => return self.wait_until_held(peer, count),
             Step::WaitUntilSettled(peer) => return self.wait_until_settled(peer),
             Step::StillInTerm(term) => return self.require_term(term),
             Step::TimeOut { term, despite } => return self.time_out(term, despite),
             Step::Win => return self.win(),
             Step::KeepVoting(peer) => return self.keep_voting(peer),
+            Step::KeepRefusing(peer) => return self.keep_refusing(peer),
             Step::ReplyHasTerm => return self.check_reply_term(),
             Step::LastIndex(index) => return self.check_last_entry(Some(index), None),
+            Step::LastEntry(ref ends) => return self.check_last_entry_among(ends),
             Step::PauseService => {
                 self.control(
                     &json!({ "type": "pause_service", "ms": SERVICE_PAUSE_MS }),
@@ -109,7 +112,7 @@ impl Attempt<'_> {
             Step::Apply(index) => return self.apply(index),
             Step::Wait => return self.let_time_pass(spelling.observation_time()),
             Step::WaitBriefly => return self.let_time_pass(GRACE_PERIOD),
-            Step::WaitForLease => return self.let_time_pass(2 * spelling.timeout),
+            Step::WaitForTimeouts(count) => return self.let_time_pass(count * spelling.timeout),
             Step::LateInit => {}
             Step::Restart => {
                 self.keep_alive = None;
@@ -130,7 +133,7 @@ impl Attempt<'_> {
     pub(super) fn set_peer(&mut self, peer: usize, term: i64, log: Option<&[i64]>) {
         self.peers[peer].term = self.term(term);
         if let Some(log) = log {
-            self.peers[peer].log = self.log(log);
+            (self.peers[peer].log, self.peers[peer].snapshot) = (self.log(log), 0);
         }
         let state = Meaning::State(self.peers[peer].term, self.peers[peer].log.clone());
         self.wire
@@ -162,6 +165,14 @@ impl Attempt<'_> {
         Ok((released.iter()).try_for_each(|(number, sample)| self.answer(*number, sample, true))?)
     }
 
+    fn release_refusals(&mut self, peer: usize) -> StepResult {
+        let term = self.peers[peer].term;
+        for (_, held) in &mut self.peers[peer].held {
+            (held.case, held.term) = (ReplyCase::Refused, term);
+        }
+        self.release(peer, false)
+    }
+
     fn next_campaign(&mut self) -> Result<Request, StopReason> {
         let (term, limit) = (self.own_term.max(self.sent_term), self.spelling.overdue());
         self.grants_pre_votes = true;
@@ -181,8 +192,8 @@ impl Attempt<'_> {
         last.map_or(Ok(()), |(index, term)| self.check_last_entry(Some(index), term))
     }
 
-    fn check_last_entry(&mut self, index: Option<i64>, term: Option<i64>) -> StepResult {
-        let term = term.map(|term| self.term(term));
+    /// Returns the first vote request of the latest election, and makes it the proof.
+    fn latest_vote_request(&mut self) -> Request {
         let votes = self
             .own_requests()
             .filter(|(_, request)| request.kind == Kind::Vote);
@@ -191,6 +202,35 @@ impl Attempt<'_> {
             .expect("an earlier step has waited for an election");
         let request = request.clone();
         self.proof_event = Some(number);
+        request
+    }
+
+    fn check_last_entry_among(&mut self, ends: &[(i64, i64)]) -> StepResult {
+        let request = self.latest_vote_request();
+        let describe = |index: i64, term: i64| match index {
+            0 => "be empty".to_owned(),
+            _ => format!("end at {index} (term {term})"),
+        };
+        let ends = ends
+            .iter()
+            .map(|(index, term)| describe(*index, self.term(*term)));
+        let ends: Vec<_> = ends.collect();
+        if ends.contains(&describe(request.index, request.log_term)) {
+            return Ok(());
+        }
+        let said = match request.index {
+            0 => "is empty".to_owned(),
+            index => format!("ends at {index} (term {})", request.log_term),
+        };
+        wrong(format!(
+            "You say that your log {said}, but it must {}.",
+            ends.join(", or ")
+        ))
+    }
+
+    fn check_last_entry(&mut self, index: Option<i64>, term: Option<i64>) -> StepResult {
+        let term = term.map(|term| self.term(term));
+        let request = self.latest_vote_request();
         let index = index.unwrap_or(request.index);
         if request.index == index && term.is_none_or(|term| term == request.log_term) {
             return Ok(());
@@ -253,24 +293,27 @@ impl Attempt<'_> {
     /// Sends a client's write. At a leader, waits until its entry is on the way.
     fn write(&mut self, at_leader: bool) -> StepResult {
         self.written += 1;
-        self.asked = self.wire.write(TESTED_NODE, self.written);
-        let (value, limit) = (
-            self.written,
-            if at_leader {
-                self.spelling.observation_time()
-            } else {
-                GRACE_PERIOD
-            },
-        );
-        self.wait_for_request(limit, |request| request.has_value(value))?;
-        // A leader without a majority may step down by itself. Of several writes in a row, exams need only the first.
-        match self.wire.transcript.answer(self.asked) {
-            Some((_, &Answer::UNAVAILABLE)) if at_leader && !self.has_just_written => {
-                Err(StopReason::TimerInterfered(
-                    "You refused a write, although you had won the election".to_owned(),
-                ))
+        let (value, limit) = (self.written, self.spelling.observation_time());
+        let until = self.wire.now() + limit.max(self.spelling.timeout / 2);
+        loop {
+            let asked = self.wire.write(TESTED_NODE, value);
+            self.asked = asked;
+            let has_value = |event: &Event| event.request().is_some_and(|request| request.has_value(value));
+            if !at_leader {
+                return self.wait(GRACE_PERIOD, |_, event| has_value(event)).map(drop);
             }
-            _ => Ok(()),
+            let refusal = Meaning::Answer(asked, Answer::UNAVAILABLE);
+            let found = self.wait(limit, |_, event| has_value(event) || event.meaning == refusal)?;
+            // A leader without a majority may step down by itself. Of several writes in a row, exams need only the first.
+            if found.is_none_or(|number| has_value(self.wire.event(number))) || self.has_just_written {
+                return Ok(());
+            }
+            if self.wire.now() > until {
+                let text = "You refused a write, although you had won the election";
+                return Err(StopReason::TimerInterfered(text.to_owned()));
+            }
+            // A new leader may not be ready yet.
+            self.let_time_pass(GRACE_PERIOD / 2)?;
         }
     }
 

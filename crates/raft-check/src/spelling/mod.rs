@@ -2,6 +2,7 @@
 
 mod calibrate;
 mod carried;
+mod chunks;
 mod commands;
 mod doubts;
 mod entries;
@@ -47,6 +48,8 @@ pub(crate) enum Ability {
     /// Its leader was seen to send a commit index beyond the entries of an append, or beyond an empty append.
     ShortAppends,
     ShortHeartbeats,
+    /// Its leader was seen to send a heartbeat with a commit index beyond what the receiver had confirmed.
+    UnconfirmedHeartbeats,
 }
 
 impl Ability {
@@ -81,7 +84,8 @@ impl Ability {
             | Self::Adapter
             | Self::ReportsState
             | Self::ShortAppends
-            | Self::ShortHeartbeats => {
+            | Self::ShortHeartbeats
+            | Self::UnconfirmedHeartbeats => {
                 return None;
             }
         })

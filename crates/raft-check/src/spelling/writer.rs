@@ -3,6 +3,7 @@
 use crate::json::{self, name, number, parts};
 use crate::message::{Endpoint, Entry, Kind, Request, length, prefix, term_at};
 use crate::spelling::carried::CarriedRequest;
+use crate::spelling::chunks;
 use crate::spelling::commands::writes_in;
 use crate::spelling::entries;
 use crate::spelling::names::{Field, is_negative};
@@ -41,6 +42,8 @@ pub(crate) struct Sample {
     pub(crate) term: i64,
     pub(crate) log: Vec<Entry>,
     pub(crate) commit: i64,
+    /// The last index of the snapshot that it has got from a leader.
+    pub(crate) snapshot: i64,
 }
 
 impl Sample {
@@ -95,6 +98,8 @@ pub(crate) struct EncodedMessage {
 struct RequestFormat {
     template: Template,
     pointers: Pointers,
+    /// The fields that repeat the term.
+    term_copies: Vec<String>,
     /// Numbers that the receiver only sends back, such as a sequence number.
     counters: Vec<String>,
     carried: Option<CarriedRequest>,
@@ -197,11 +202,15 @@ impl Writer {
                     term: reply.term.filter(|_| is_stale).unwrap_or(request.term),
                     log: Vec::new(),
                     commit: 0,
+                    snapshot: 0,
                 };
                 writer.add_reply(reader, &sample, event.body());
             }
         }
-        for (key, samples) in requests {
+        for (key, mut samples) in requests {
+            if key.0 == Kind::Snapshot {
+                samples = chunks::join(samples);
+            }
             let form = RequestFormat::fit(key.0, &samples, transcript, reader);
             writer.requests.extend(form.map(|form| (key, form)));
         }
@@ -273,6 +282,13 @@ impl Writer {
             .any(|(known, case, _)| (*known, *case) == (kind, wanted))
     }
 
+    /// Returns whether no reply to this kind shows if its second field with a term is its sender's or the request's.
+    pub(crate) fn has_unclear_term(&self, reader: &Reader, kind: Kind) -> bool {
+        let mut replies = self.replies.iter().filter(|((known, ..), _)| *known == kind);
+        replies.clone().next().is_some()
+            && replies.all(|(_, samples)| unclear_term(reader, samples).is_some())
+    }
+
     /// The kind of message with which an idle leader usually shows that it is alive.
     pub(crate) fn heartbeat(&self) -> Kind {
         let count = |kind| self.requests.get(&(kind, true)).map_or(0, |form| form.count);
@@ -332,6 +348,7 @@ impl Writer {
                 .iter()
                 .for_each(|pointer| json::set(&mut body, pointer, value.into()));
         }
+        (form.term_copies.iter()).for_each(|pointer| json::set(&mut body, pointer, request.term.into()));
         (form.counters.iter()).for_each(|pointer| json::set(&mut body, pointer, sequence.into()));
         if let Some(pointer) = entries
             .as_ref()
@@ -381,11 +398,12 @@ impl Writer {
             Some(reader.mapping.find(&json::parts(body), Field::Term)?.0.clone())
         };
         let term = samples.iter().find_map(find_term);
-        let term = term.as_ref();
+        let (term, term_copies) = (term.as_ref(), copies_of(term.as_ref(), samples));
         let voted_for = reader.voted_for.as_ref().filter(|_| kind == Kind::Vote);
         let outcome = (reader.mapping.outcome(&parts, is_vote)).filter(|_| voted_for.is_none());
         let known: Vec<_> = term
             .into_iter()
+            .chain(&term_copies)
             .chain(outcome.map(|(pointer, _)| pointer))
             .chain(voted_for.map(|(pointer, _)| pointer))
             .collect();
@@ -400,7 +418,16 @@ impl Writer {
             } else {
                 sample.term
             };
-            json::set(&mut body, pointer, term.into());
+            for pointer in term_copies.iter().chain([pointer]) {
+                json::set(&mut body, pointer, term.into());
+            }
+        }
+        if sample.term > sample.request.term {
+            guessed.extend(
+                unclear_term(reader, samples)
+                    .iter()
+                    .map(|pointer| quoted_key(pointer)),
+            );
         }
         if let Some((pointer, id)) = voted_for {
             let choice = if case == ReplyCase::Accepted {
@@ -414,23 +441,25 @@ impl Writer {
         let keeps_outcome = key.1 == case && (is_empty && !is_vote || case == ReplyCase::Accepted);
         match outcome {
             Some((pointer, Value::Bool(_))) if !keeps_outcome => {
-                json::set(
-                    &mut body,
-                    pointer,
-                    ((case == ReplyCase::Accepted) != is_negative(pointer)).into(),
-                );
+                // An envelope may repeat the flag of its payload.
+                let is_same = |(other, value): &&json::Part<'_>| {
+                    value.is_boolean() && name(other, 1) == name(pointer, 1)
+                };
+                for (pointer, _) in parts.iter().filter(is_same) {
+                    json::set(
+                        &mut body,
+                        pointer,
+                        ((case == ReplyCase::Accepted) != is_negative(pointer)).into(),
+                    );
+                }
             }
             Some((pointer, value)) if !keeps_outcome && reader.success_outcome.get(&kind) == Some(value) => {
                 guessed.push(name(pointer, 1));
             }
             _ => {}
         }
-        if key.1 != case
-            && matches!(
-                case,
-                ReplyCase::TooShort | ReplyCase::EmptyLog | ReplyCase::Conflict
-            )
-        {
+        // A vote is refused with the fields that grant it. The reply to a snapshot may change its shape.
+        if key.1 != case && (case != ReplyCase::Refused || kind == Kind::Snapshot) {
             guessed.push("a refusal".to_owned());
         }
         if !body["in_reply_to"].is_null() {
@@ -461,17 +490,46 @@ impl Writer {
     }
 }
 
+/// Returns the other fields that have the name of this one, and its value in all samples.
+fn copies_of(original: Option<&String>, samples: &[(Value, SenderFacts)]) -> Vec<String> {
+    let (Some(original), Some((first, _))) = (original, samples.first()) else {
+        return Vec::new();
+    };
+    let is_copy = |pointer: &String| {
+        let is_equal = |(body, _): &(Value, SenderFacts)| body.pointer(pointer) == body.pointer(original);
+        pointer != original && name(pointer, 1) == name(original, 1) && samples.iter().all(is_equal)
+    };
+    parts(first)
+        .into_iter()
+        .map(|(pointer, _)| pointer)
+        .filter(is_copy)
+        .collect()
+}
+
+/// Returns a second field that has the term in all samples, if all of them answer a request of that same term.
+fn unclear_term(reader: &Reader, samples: &[(Value, SenderFacts)]) -> Option<String> {
+    let parts = parts(&samples.first()?.0);
+    let (term, _) = reader.mapping.find(&parts, Field::Term)?;
+    let is_copy = |pointer: &&String| {
+        let has_term = |(body, facts): &(Value, SenderFacts)| {
+            facts.numbers[0] == facts.numbers[1] && body.pointer(pointer) == body.pointer(term)
+        };
+        let is_named = name(pointer, 1).contains("term") || name(pointer, 1) == name(term, 1);
+        *pointer != term && is_named && samples.iter().all(has_term)
+    };
+    parts.iter().map(|(pointer, _)| pointer).find(is_copy).cloned()
+}
+
 fn guesses(template: &Template, facts: &SenderFacts, reader: &Reader) -> Vec<String> {
     let unexplained = template
         .guessed(facts)
         .filter(|pointer| !reader.mapping.ignores(pointer));
-    let key = |pointer: &String| {
-        format!(
-            "`{}`",
-            json::printable(pointer.rsplit('/').next().unwrap_or_default(), 40)
-        )
-    };
-    unexplained.map(key).collect()
+    unexplained.map(|pointer| quoted_key(pointer)).collect()
+}
+
+fn quoted_key(pointer: &str) -> String {
+    let key = pointer.rsplit('/').next().unwrap_or_default();
+    format!("`{}`", json::printable(key, 40))
 }
 
 impl RequestFormat {
@@ -489,7 +547,9 @@ impl RequestFormat {
         let pointers = reader.pointers(&samples.first()?.0, kind);
         let bodies: Vec<_> = all.iter().map(|(body, _)| body).collect();
         let carried = CarriedRequest::find(&bodies, &pointers).filter(|_| kind != Kind::Snapshot);
+        let term_copies = copies_of(pointers.term.as_ref(), &samples);
         let mut known = pointers.all();
+        known.extend(&term_copies);
         known.extend(carried.as_ref().map(|carried| &carried.pointer));
         let mut template = Template::fit(&samples, &known, reader.previous.offset)?;
         let mut replies = transcript.events.iter().filter_map(|event| {
@@ -512,6 +572,7 @@ impl RequestFormat {
         Some(Self {
             template,
             pointers,
+            term_copies,
             counters,
             carried,
             count: all.len(),

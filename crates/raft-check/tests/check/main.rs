@@ -1,6 +1,7 @@
 //! Tests the checker on our own core, in virtual time.
 
 mod pictures;
+mod planted;
 mod spellings;
 mod virtual_time;
 
@@ -109,14 +110,14 @@ fn late_append_is_proved_by_three_messages() {
     assert_eq!(
         lines,
         [
-            "B -> you      term 2: append after 0: entries 1 to 3 | you: success",
+            "B -> you      term 2: append after 0: entries 1 to 2 | you: success",
             "B -> you      term 2: append after 0: entry 1 (delayed) | you: success",
-            "B -> you      term 2: append after 3 (term 2): entry 4 | you: refused",
+            "B -> you      term 2: append after 2 (term 2): entry 3 | you: refused",
         ]
     );
     let rows = &finding.trace.as_ref().unwrap().steps.last().unwrap().rows;
     let lost: Vec<_> = rows[0].cells.iter().map(|cell| cell.is_lost).collect();
-    assert_eq!((lost, rows[1].cells.len()), (vec![false, false, true], 4));
+    assert_eq!((lost, rows[1].cells.len()), (vec![false, true], 3));
 }
 
 #[test]
@@ -133,7 +134,7 @@ fn cluster_run_names_the_property_that_is_violated() {
         ("apply_waits_for_commit", "State Machine Safety"),
         ("reads_ask_a_majority", "one copy of the data"),
     ] {
-        let mut findings = (0..12).flat_map(|seed| {
+        let mut findings = (0..40).flat_map(|seed| {
             report(
                 &Core {
                     seed,

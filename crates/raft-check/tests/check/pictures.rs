@@ -3,6 +3,8 @@
 use crate::virtual_time::Core;
 use crate::{report, without};
 use raft_tape::trace::{Row, Step, Trace};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 
 fn trace(core: &Core, exam: &str) -> Option<Trace> {
     report(core, &[exam]).exams.pop()?.trace
@@ -110,10 +112,15 @@ fn delayed_success_shows_the_entries_of_its_request() {
 
 #[test]
 fn snapshot_is_drawn_with_the_entries_that_were_wrongly_kept() {
+    static HAS_TWO_ENTRIES: AtomicBool = AtomicBool::new(false);
     let keeps_old_entries = Core {
         translator: |body, is_outgoing| {
-            if is_outgoing && body["last_log_index"] == 2 && body["last_log_term"] == 3 {
-                (body["last_log_index"], body["last_log_term"]) = (4.into(), 2.into());
+            if let (false, Some(entries)) = (is_outgoing, body["entries"].as_array()) {
+                HAS_TWO_ENTRIES.store(entries.len() == 2, Relaxed);
+            }
+            let has_snapshot = body["last_log_index"] == 1 && body["last_log_term"] == 3;
+            if is_outgoing && has_snapshot && HAS_TWO_ENTRIES.load(Relaxed) {
+                (body["last_log_index"], body["last_log_term"]) = (2.into(), 2.into());
             }
             true
         },
@@ -123,13 +130,13 @@ fn snapshot_is_drawn_with_the_entries_that_were_wrongly_kept() {
     let finding = &report.exams[0];
     let rows = &finding.trace.as_ref().unwrap().steps.last().unwrap().rows;
     let texts = |row: &Row| row.cells.iter().map(|cell| cell.text.clone()).collect::<Vec<_>>();
-    assert_eq!(texts(&rows[2]), ["snapshot"; 2]);
+    assert_eq!(texts(&rows[2]), ["snapshot"]);
     assert_eq!(
         texts(&rows[0]),
-        [&texts(&rows[2])[..], &texts(&rows[1])[2..]].concat()
+        [&texts(&rows[2])[..], &texts(&rows[1])[1..]].concat()
     );
-    assert_eq!(terms(&rows[0]), "2 3 2 2");
-    assert_eq!(finding.named_entry, Some((0, 4)), "{}", finding.reason);
+    assert_eq!(terms(&rows[0]), "3 2");
+    assert_eq!(finding.named_entry, Some((0, 2)), "{}", finding.reason);
 }
 
 #[test]
@@ -156,13 +163,13 @@ fn named_entry_of_a_cluster_run_is_in_the_log_of_the_accused_node() {
 fn entries_that_may_be_gone_are_unknown_after_their_last_proof() {
     let trace = trace(&without("truncates_only_on_conflict"), "late-append").unwrap();
     let own: Vec<_> = trace.steps.iter().map(|step| terms(&step.rows[0])).collect();
-    assert_eq!(own, ["", "2 2 2", "2 ? ?", "2 ? ?", "2 ? ?", "2 ? x"]);
+    assert_eq!(own, ["", "2 2", "2 ?", "2 ?", "2 ?", "2 x"]);
 }
 
 #[test]
 fn wrongly_accepted_append_does_not_repair_the_entry_before_it() {
     let trace = trace(&without("append_checks_previous_term"), "previous-term").unwrap();
-    assert_eq!(logs(trace.steps.last().unwrap())[..3], ["2 2 4", "2 2", "2 3 4"]);
+    assert_eq!(logs(trace.steps.last().unwrap())[..3], ["2 3", "2", "3 3"]);
 }
 
 #[test]

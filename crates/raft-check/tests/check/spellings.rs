@@ -180,7 +180,7 @@ fn half_written_raft_passes_what_it_has_and_gets_no_alarm() {
             |body, _| body["type"].as_str().unwrap().starts_with("request_vote"),
             6,
         ),
-        (|body, _| body["type"] != "append_entries", 28),
+        (|body, _| body["type"] != "append_entries", 31),
     ];
     for (translator, passed) in stages {
         let report = report(

@@ -41,10 +41,19 @@ pub(crate) enum Bug {
     DiscardsStateOnLoading,
     KeepsOldVotes,
     PersistsOnlyNewLength,
+    HeartbeatUnchecked,
+    AppendsAllAfterConflict,
+    ComparesWithRequestTerm,
+    FirstAppendUnread,
+    LonelyLeaderClearsVote,
+    TimerEndsWhileLeading,
+    SnapshotReplyConfirmsLog,
+    SnapshotReplyBringsNoTerm,
+    SnapshotWipesLog,
 }
 
 /// Each bug, and the exam that is meant to find it.
-pub(crate) const BUGS: [(Bug, &str); 39] = [
+pub(crate) const BUGS: [(Bug, &str); 48] = [
     (Bug::VotesTwice, "one-vote"),
     (Bug::CountsVotesTwice, "repeated-vote"),
     (Bug::SteppingDownClearsVote, "candidate-vote-kept"),
@@ -84,4 +93,13 @@ pub(crate) const BUGS: [(Bug, &str); 39] = [
     (Bug::DiscardsStateOnLoading, "term-survives"),
     (Bug::KeepsOldVotes, "votes-reset"),
     (Bug::PersistsOnlyNewLength, "last-conflict-survives"),
+    (Bug::HeartbeatUnchecked, "refused-commit"),
+    (Bug::AppendsAllAfterConflict, "conflict"),
+    (Bug::ComparesWithRequestTerm, "late-append"),
+    (Bug::FirstAppendUnread, "append"),
+    (Bug::LonelyLeaderClearsVote, "vote-lasts"),
+    (Bug::TimerEndsWhileLeading, "long-leader-timer"),
+    (Bug::SnapshotReplyConfirmsLog, "snapshot-counted"),
+    (Bug::SnapshotReplyBringsNoTerm, "on-snapshot-reply"),
+    (Bug::SnapshotWipesLog, "late-snapshot"),
 ];

@@ -158,7 +158,7 @@ fn entries_under_an_unknown_name_accuse_nobody() {
 #[test]
 fn rare_choices_pass_the_exams_that_they_affect() {
     type StyleChange = fn(&mut Style);
-    let choices: [(StyleChange, &str); 8] = [
+    let choices: [(StyleChange, &str); 14] = [
         (
             |style| style.entries = Entries::List(&["key", "value", "op", "term"]),
             "conflict",
@@ -173,6 +173,18 @@ fn rare_choices_pass_the_exams_that_they_affect() {
         (|style| style.first_node = Some(0), "one-vote"),
         (|style| style.first_node = Some(1), "one-vote"),
         (|style| style.needs_envelope_id = true, "one-vote"),
+        (|style| style.hint = Hint::TermStart, "diverged-after-snapshot"),
+        (
+            |style| (style.wraps_fields, style.repeats_term) = (true, true),
+            "on-refused-vote",
+        ),
+        (|style| style.ends_after_crash = true, "cluster-restarts"),
+        (|style| style.chunks_snapshots = true, "install-snapshot"),
+        (|style| style.waits_after_win = true, "majority-commits"),
+        (
+            |style| style.heartbeat_reply = HeartbeatReply::AlwaysTrue,
+            "refused-commit",
+        ),
     ];
     let mut failed = Vec::new();
     for (number, (choose, exam)) in choices.into_iter().enumerate() {

@@ -14,6 +14,8 @@ use std::time::Duration;
 const LATENCY: Duration = Duration::from_micros(200);
 /// How long a write waits for others that can share its entry.
 const BATCH_TIME: Duration = Duration::from_millis(5);
+/// About as many as fit into the output buffer of Python or C.
+const BUFFERED_MESSAGES: usize = 50;
 
 pub(crate) struct Program {
     pub(crate) style: Style,
@@ -61,6 +63,9 @@ impl Processes<'_> {
             return Err("index out of range");
         }
         self.flush(number);
+        if style.ends_after_crash && message["body"]["type"] == "crash" {
+            return Err("as requested");
+        }
         Ok(())
     }
 
@@ -125,6 +130,8 @@ struct Node {
     output: Vec<Value>,
     /// The writes for the next entry, and when that is due.
     batch: Option<(Duration, Vec<Value>)>,
+    /// The data of the snapshot that is arriving.
+    chunks: String,
 }
 
 /// The Raft stores a batch as one write with a list of values.
@@ -152,6 +159,7 @@ impl Node {
             spelling: Spelling { style, node_ids },
             output: Vec::new(),
             batch: None,
+            chunks: String::new(),
         })
     }
 
@@ -218,6 +226,9 @@ impl Node {
             }
             _ => {
                 let from = self.spelling.node_ids.iter().position(|id| message["src"] == *id);
+                let Some(body) = &self.spelling.join(body.clone(), &mut self.chunks) else {
+                    return Ok(());
+                };
                 let (from, plain) = from.zip(self.spelling.read(body)).ok_or("cannot parse")?;
                 if let Message::AppendEntriesReply(reply) = plain
                     && style.marks_short_log
@@ -256,7 +267,9 @@ impl Node {
                     if !self.spelling.style.omits_in_reply_to {
                         body["msg_id"] = id.into();
                     }
-                    self.send(&self.spelling.node_ids[to].clone(), &body);
+                    for body in self.spelling.split(body) {
+                        self.send(&self.spelling.node_ids[to].clone(), &body);
+                    }
                 }
                 Effect::Answer { client, body } => self.answer(&client, body),
                 _ if self.spelling.style.lacks_applied => {}
@@ -274,6 +287,9 @@ impl Node {
                     );
                 }
             }
+        }
+        if self.spelling.style.buffers_output && self.output.len() < BUFFERED_MESSAGES {
+            return Vec::new();
         }
         std::mem::take(&mut self.output)
     }

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 const TICK: Duration = Duration::from_millis(10);
+const WAIT_AFTER_WIN: Duration = Duration::from_millis(50);
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct PersistentState {
@@ -70,6 +71,9 @@ pub(crate) struct Raft {
     /// Everybody who has ever voted for this node.
     old_votes: Vec<usize>,
     wins: u32,
+    won_at: Duration,
+    /// When the leader has last heard from each peer.
+    heard_at: Vec<Duration>,
     next: Vec<i64>,
     matched: Vec<i64>,
     last_id: u64,
@@ -125,6 +129,13 @@ impl Raft {
         }
         if self.timer <= self.now {
             match self.role {
+                Role::Leader if self.style.checks_quorum && !self.hears_majority() => {
+                    self.role = Role::Follower;
+                    self.reset_timer();
+                    if self.has(Bug::LonelyLeaderClearsVote) {
+                        self.state.voted_for = None;
+                    }
+                }
                 Role::Leader => self.heartbeat(),
                 _ if self.style.pre_vote => self.campaign(Role::PreCandidate),
                 _ => self.campaign(Role::Candidate),
@@ -140,7 +151,7 @@ impl Raft {
         in_reply_to: Option<u64>,
         message: Message,
     ) -> Option<Message> {
-        let role = self.role;
+        let (role, old_term) = (self.role, self.state.term);
         let has_leader = role == Role::Leader
             || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
         if !(self.style.is_loyal && has_leader && matches!(message, Message::RequestVote(_))) {
@@ -166,6 +177,18 @@ impl Raft {
             Message::AppendEntries(append) => {
                 let is_heartbeat = append.entries.is_empty();
                 let (timer, theirs) = (self.timer, append.term);
+                if theirs > old_term && self.has(Bug::FirstAppendUnread) {
+                    let match_index = append
+                        .entries
+                        .last()
+                        .map_or(append.prev_log_index, |entry| entry.index);
+                    return Some(Message::AppendEntriesReply(AppendReply {
+                        term,
+                        success: true,
+                        match_index,
+                        ..AppendReply::default()
+                    }));
+                }
                 let mut reply = self.append(append);
                 match self.style.bug {
                     Some(Bug::RefusingLeaderStays) if role == Role::Leader && !reply.success => {
@@ -182,6 +205,13 @@ impl Raft {
                     HeartbeatReply::AlwaysFalse if is_heartbeat => {
                         reply = AppendReply {
                             term,
+                            ..AppendReply::default()
+                        }
+                    }
+                    HeartbeatReply::AlwaysTrue if is_heartbeat => {
+                        reply = AppendReply {
+                            term,
+                            success: theirs == term,
                             ..AppendReply::default()
                         }
                     }
@@ -216,6 +246,18 @@ impl Raft {
                 vote_granted: true, ..
             } if self.role == Role::Follower && self.has(Bug::FollowerCountsVotes) => self.count_vote(from),
             Message::AppendEntriesReply(reply) => self.update_progress(from, sent, reply),
+            Message::InstallSnapshotReply { .. } if self.style.hint == Hint::TermStart => {}
+            Message::InstallSnapshotReply { term, match_index }
+                if self.has(Bug::SnapshotReplyConfirmsLog) =>
+            {
+                let reply = AppendReply {
+                    term,
+                    success: true,
+                    match_index: self.last(),
+                    ..AppendReply::default()
+                };
+                self.update_progress(from, Some((match_index - 1, self.last())), reply);
+            }
             Message::InstallSnapshotReply { term, match_index } => {
                 self.update_progress(
                     from,
@@ -235,7 +277,8 @@ impl Raft {
 
     /// Takes a client's request. Returns false if this node does not lead.
     pub(crate) fn submit(&mut self, client: &Value) -> bool {
-        if self.role != Role::Leader {
+        if self.role != Role::Leader || self.style.waits_after_win && self.now < self.won_at + WAIT_AFTER_WIN
+        {
             return false;
         }
         self.push(&client["body"]);
@@ -279,13 +322,15 @@ impl Raft {
                 !self.is_up_to_date(*request)
             }
             (Some(Bug::RefusedVoteBringsNoTerm), Message::RequestVoteReply { .. })
+            | (Some(Bug::SnapshotReplyBringsNoTerm), Message::InstallSnapshotReply { .. })
             | (Some(Bug::SnapshotBringsNoTerm), Message::InstallSnapshot { .. }) => true,
             _ => false,
         };
         if term > self.state.term && !is_overlooked {
             if self.role == Role::Leader
                 && matches!(message, Message::AppendEntriesReply(_))
-                && self.has(Bug::ReplyLeavesLeaderWithoutTimer)
+                && (self.has(Bug::ReplyLeavesLeaderWithoutTimer)
+                    || self.has(Bug::TimerEndsWhileLeading) && self.now > self.won_at + 2 * self.timers().0)
             {
                 self.timer = Duration::MAX;
             } else if self.role == Role::Leader || self.style.new_term_resets_timer {
@@ -369,6 +414,7 @@ impl Raft {
     fn lead(&mut self) {
         (self.role, self.wins) = (Role::Leader, self.wins + 1);
         (self.next, self.matched) = (vec![self.last() + 1; self.size], vec![0; self.size]);
+        (self.won_at, self.heard_at) = (self.now, vec![self.now; self.size]);
         self.sent.clear();
         self.state.led = Some(self.state.term);
         if self.has(Bug::WinningClearsVote) {
@@ -430,7 +476,14 @@ impl Raft {
             return retry(previous + 1, 0);
         }
         let end = append.entries.last().map_or(previous, |entry| entry.index);
+        if append.entries.is_empty() && self.has(Bug::HeartbeatUnchecked) {
+            self.commit_to(append.leader_commit.min(self.last()));
+            return success(end);
+        }
         match self.term_at(previous) {
+            None if previous > base && self.style.hint == Hint::TermStart => {
+                return retry(self.first_of(self.last_term()), 0);
+            }
             None if previous > base && self.style.marks_short_log => {
                 return AppendReply {
                     term: -1,
@@ -450,13 +503,23 @@ impl Raft {
             Some(term) if term != append.prev_log_term && !self.has(Bug::IgnoresPreviousTerm) => {
                 self.has_crashed =
                     self.has(Bug::HintSearchEntersSnapshot) && base > 0 && self.term_at(base) == Some(term);
-                let first = self.state.log.iter().find(|entry| entry.term == term);
-                return retry(first.map_or(base + 1, |entry| entry.index), term);
+                return retry(self.first_of(term), term);
             }
             Some(_) => {}
         }
+        let conflict = (append.entries.iter())
+            .position(|entry| self.entry(entry.index).is_some_and(|own| own.term != entry.term));
+        if let Some(shift) = conflict.filter(|_| self.has(Bug::AppendsAllAfterConflict)) {
+            let shift = i64::try_from(shift).unwrap();
+            append.entries.iter_mut().for_each(|entry| entry.index += shift);
+        }
         for entry in append.entries {
-            if self.term_at(entry.index) != Some(entry.term) || self.has(Bug::TruncatesWithoutConflict) {
+            let term = if self.has(Bug::ComparesWithRequestTerm) {
+                append.term
+            } else {
+                entry.term
+            };
+            if self.term_at(entry.index) != Some(term) || self.has(Bug::TruncatesWithoutConflict) {
                 self.state.log.retain(|stored| stored.index < entry.index);
                 self.state.log.push(entry);
                 if !self.has(Bug::PersistsOnlyNewLength) || self.state.log.len() != self.disk.log.len() {
@@ -486,7 +549,7 @@ impl Raft {
         {
             return;
         }
-        if self.term_at(index) != Some(snapshot.last_included_term) {
+        if self.term_at(index) != Some(snapshot.last_included_term) || self.has(Bug::SnapshotWipesLog) {
             self.state.log.clear();
         }
         self.compact(snapshot);
@@ -519,8 +582,20 @@ impl Raft {
         }
     }
 
+    fn hears_majority(&self) -> bool {
+        let is_recent = |peer: &usize| self.now < self.heard_at[*peer] + 2 * self.timers().0;
+        self.peers().filter(is_recent).count() >= self.size / 2
+    }
+
     fn replicate(&mut self, peer: usize) {
-        let (term, leader_id, previous) = (self.state.term, self.me, self.next[peer] - 1);
+        if self.style.hint == Hint::TermStart {
+            self.next[peer] = self.next[peer].max(self.base() + 1);
+        }
+        self.send_after(peer, self.next[peer] - 1);
+    }
+
+    fn send_after(&mut self, peer: usize, previous: i64) {
+        let (term, leader_id) = (self.state.term, self.me);
         let (message, end) = if let Some(prev_log_term) = self.term_at(previous) {
             let later = self.state.log.iter().filter(|entry| entry.index > previous);
             let entries: Vec<_> = later
@@ -557,12 +632,11 @@ impl Raft {
         if self.role != Role::Leader || ![self.state.term, -1].contains(&reply.term) {
             return;
         }
+        self.heard_at[peer] = self.now;
         let (previous, end) = match sent {
             None if self.style.omits_in_reply_to => (self.next[peer] - 1, reply.match_index),
             None => return,
-            Some((previous, end))
-                if previous == end && self.style.heartbeat_reply == HeartbeatReply::AlwaysFalse =>
-            {
+            Some((previous, end)) if previous == end && !self.style.heartbeat_reply.depends_on_log() => {
                 return;
             }
             Some((previous, _)) if self.style.match_index => (previous, reply.match_index),
@@ -590,8 +664,12 @@ impl Raft {
                 last.map_or(reply.conflict_index, |entry| entry.index + 1)
             }
             Hint::AfterCommit if reply.next_index > 0 => reply.next_index,
+            Hint::TermStart if (1..=self.base()).contains(&reply.conflict_index) => {
+                return self.send_after(peer, self.base() - 1);
+            }
+            Hint::TermStart if reply.conflict_index > 0 => reply.conflict_index,
             // The refused request was from an earlier term.
-            Hint::Conflict | Hint::AfterCommit => before,
+            Hint::Conflict | Hint::AfterCommit | Hint::TermStart => before,
         };
         self.next[peer] = next.min(self.last() + 1).max(self.matched[peer] + 1);
         if !self.style.sends_with_heartbeat && self.next[peer] != before && self.next[peer] <= self.last() {
@@ -669,6 +747,11 @@ impl Raft {
 
     fn last_term(&self) -> i64 {
         self.term_at(self.last()).unwrap()
+    }
+
+    fn first_of(&self, term: i64) -> i64 {
+        let first = self.state.log.iter().find(|entry| entry.term == term);
+        first.map_or(self.base() + 1, |entry| entry.index)
     }
 
     fn entry(&self, index: i64) -> Option<&Entry> {

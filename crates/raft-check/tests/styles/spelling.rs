@@ -82,8 +82,57 @@ impl Spelling {
         } else {
             fields.into()
         };
+        if self.style.repeats_term && self.style.wraps_fields {
+            body[self.name("term")] = plain["term"].clone();
+        }
         body["type"] = self.name(plain["type"].as_str().unwrap()).into();
         body
+    }
+
+    fn fields<'a>(&self, body: &'a mut Value) -> &'a mut Value {
+        if self.style.wraps_fields {
+            &mut body[WRAPPER_KEY]
+        } else {
+            body
+        }
+    }
+
+    fn is_chunked(&self, body: &Value) -> bool {
+        self.style.chunks_snapshots && body["type"] == self.name("install_snapshot")
+    }
+
+    /// Returns the messages in which a request travels. Only the last gets a reply.
+    pub(crate) fn split(&self, mut body: Value) -> Vec<Value> {
+        if !self.is_chunked(&body) {
+            return vec![body];
+        }
+        let data = self.fields(&mut body)[self.name("data")].take();
+        let (start, end) = data.as_str().unwrap().split_at(1);
+        let chunk = |(offset, data): (usize, &str)| {
+            let mut body = body.clone();
+            let fields = self.fields(&mut body);
+            fields[self.name("offset")] = offset.into();
+            (fields[self.name("data")], fields[self.name("done")]) = (data.into(), (offset > 0).into());
+            if offset == 0 && !body["msg_id"].is_null() {
+                body["msg_id"] = 0.into();
+            }
+            body
+        };
+        [start, end].into_iter().enumerate().map(chunk).collect()
+    }
+
+    /// Returns the whole request, if this is the last chunk. `received` has the data of those before it.
+    pub(crate) fn join(&self, mut body: Value, received: &mut String) -> Option<Value> {
+        if self.is_chunked(&body) {
+            let fields = self.fields(&mut body);
+            let offset = usize::try_from(fields[self.name("offset")].as_u64()?).ok()?;
+            *received = received.get(..offset)?.to_owned() + fields[self.name("data")].as_str()?;
+            fields[self.name("data")] = received.clone().into();
+            if fields[self.name("done")] != true {
+                return None;
+            }
+        }
+        Some(body)
     }
 
     /// Like a typed program, it rejects a message with a missing or impossible field.
@@ -122,7 +171,8 @@ impl Spelling {
         match field {
             "match_index" => self.style.match_index,
             "log_length" => self.style.hint == Hint::LogLength,
-            "conflict_index" | "conflict_term" => self.style.hint == Hint::Conflict,
+            "conflict_index" => matches!(self.style.hint, Hint::Conflict | Hint::TermStart),
+            "conflict_term" => self.style.hint == Hint::Conflict,
             "next_index" => self.style.hint == Hint::AfterCommit,
             _ => true,
         }

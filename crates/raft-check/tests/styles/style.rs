@@ -59,6 +59,8 @@ pub(crate) enum Hint {
     LogLength,
     Conflict,
     AfterCommit,
+    /// Where the follower's term begins, at the earliest after its snapshot. The leader goes by nothing else.
+    TermStart,
 }
 
 /// What a follower does with an append that begins inside its snapshot.
@@ -77,7 +79,14 @@ pub(crate) enum HeartbeatReply {
     Normal,
     /// The leader reads only its term.
     AlwaysFalse,
+    AlwaysTrue,
     None,
+}
+
+impl HeartbeatReply {
+    pub(crate) const fn depends_on_log(self) -> bool {
+        !matches!(self, Self::AlwaysFalse | Self::AlwaysTrue)
+    }
 }
 
 /// What a node does right after a restart. All are safe, but only the first lets every exam get to its point.
@@ -113,6 +122,10 @@ pub(crate) struct Style {
     /// A snapshot's data is sent as an object, not encoded in a string.
     pub(crate) data_as_object: bool,
     pub(crate) omits_in_reply_to: bool,
+    /// The term stands next to the wrapper too. The receiver reads the one inside.
+    pub(crate) repeats_term: bool,
+    /// A snapshot travels in two chunks, with the `offset` and `done` of Figure 13.
+    pub(crate) chunks_snapshots: bool,
 
     pub(crate) hint: Hint,
     /// A follower whose log is too short says so with term -1. Its leader crashes on other refusals without a conflict.
@@ -145,6 +158,13 @@ pub(crate) struct Style {
     pub(crate) refuses_votes_silently: bool,
     /// While it has a live leader, it ignores candidates (§6).
     pub(crate) is_loyal: bool,
+    /// A new leader refuses clients for a moment.
+    pub(crate) waits_after_win: bool,
+    /// A leader that hears no majority steps down in its own term.
+    pub(crate) checks_quorum: bool,
+    pub(crate) ends_after_crash: bool,
+    /// It does not flush its output, so it cannot be checked, and no seed draws it.
+    pub(crate) buffers_output: bool,
 
     /// The number in the first node's name, if the program relies on it.
     pub(crate) first_node: Option<usize>,
@@ -211,7 +231,7 @@ impl Style {
             (1, Some((1_000, 150))),
             (1, Some((2_000, 500))),
         ];
-        let style = Self {
+        let mut style = Self {
             names: pick(rng, &names),
             unknown_field_name: Some(pick(rng, &unknown_field_names)).filter(|_| one_in(rng, 15)),
             wraps_fields: one_in(rng, 6),
@@ -264,8 +284,19 @@ impl Style {
             marks_unused_hint: one_in(rng, 2),
             refuses_votes_silently: one_in(rng, 10),
             is_loyal: one_in(rng, 8),
+            repeats_term: one_in(rng, 2),
+            chunks_snapshots: one_in(rng, 4),
+            waits_after_win: one_in(rng, 6),
+            checks_quorum: one_in(rng, 8),
+            ends_after_crash: one_in(rng, 4),
             ..Self::default()
         };
+        if one_in(rng, 8) {
+            style.hint = Hint::TermStart;
+        }
+        if one_in(rng, 12) {
+            style.heartbeat_reply = HeartbeatReply::AlwaysTrue;
+        }
         style.resolve_conflicts()
     }
 
@@ -278,7 +309,10 @@ impl Style {
         // Maelstrom, which sends an `id`, begins with n0.
         self.needs_envelope_id &= self.first_node != Some(1);
         // Only the request tells the leader that a refusal is for a heartbeat.
-        self.omits_in_reply_to &= self.heartbeat_reply != HeartbeatReply::AlwaysFalse;
+        self.omits_in_reply_to &= self.heartbeat_reply.depends_on_log();
+        self.data_as_object &= !self.chunks_snapshots;
+        // Its leader would never hear from an idle follower.
+        self.checks_quorum &= self.heartbeat_reply != HeartbeatReply::None;
         // Without the request, only the reply can say what it confirms.
         self.match_index |= self.omits_in_reply_to;
         if self.stores_one_entry && !self.match_index {
@@ -320,6 +354,15 @@ impl Style {
             }
             // Cutting first changes the length, which makes this bug harmless.
             Bug::PersistsOnlyNewLength => (self.lacks_restarts, self.cuts_then_refuses) = (false, false),
+            // Only a new leader without a no-op sends a heartbeat to a follower whose log it does not know.
+            Bug::HeartbeatUnchecked => self.no_op = false,
+            Bug::LonelyLeaderClearsVote => {
+                (self.checks_quorum, self.no_op, self.heartbeat_reply) =
+                    (true, false, HeartbeatReply::Normal);
+            }
+            Bug::AppendsAllAfterConflict => (self.cuts_then_refuses, self.stores_one_entry) = (false, false),
+            Bug::SnapshotReplyConfirmsLog => (self.lacks_snapshots, self.hint) = (false, Hint::Conflict),
+            Bug::SnapshotReplyBringsNoTerm | Bug::SnapshotWipesLog => self.lacks_snapshots = false,
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,
             Bug::FollowerTakesNoTermFromAppends => self.campaigns_at_start = true,

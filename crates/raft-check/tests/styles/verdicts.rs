@@ -122,3 +122,36 @@ fn bug_that_fails_several_cells_is_named_once() {
         assert_eq!(verdicts(Style::default().with(bug), exams), [Broken, CannotTell]);
     }
 }
+
+#[test]
+fn exam_whose_entries_were_not_stored_points_to_that() {
+    let found = findings(Style::default().with(Bug::FirstAppendUnread), "shorter-log").remove(0);
+    assert_eq!(found.verdict, CannotTell);
+    assert!(
+        found.reason.contains("`append` is broken too"),
+        "{}",
+        found.reason
+    );
+}
+
+#[test]
+fn program_that_does_not_flush_is_told_so() {
+    let style = Style {
+        buffers_output: true,
+        ..Style::default()
+    };
+    let result = run(style, 0, &["first-election".to_owned()]);
+    assert!(result.is_err_and(|problem| problem.to_string().contains("Flush standard output")));
+}
+
+#[test]
+fn enumeration_reports_its_smallest_failing_case() {
+    let found = findings(Style::default().with(Bug::AppendsAllAfterConflict), "conflict").remove(0);
+    assert!(
+        found
+            .reason
+            .starts_with("You say that your log ends at 3 (term 3), but it must end at 2 (term 3)."),
+        "{}",
+        found.reason
+    );
+}

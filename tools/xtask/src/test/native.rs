@@ -113,6 +113,12 @@ pub(super) fn mutants() -> Result<()> {
     run_checked(workspace("package(raft-sim) & test(/^mutants::/)")?.args(["--run-ignored", "only"]))
 }
 
+pub(super) fn planted() -> Result<()> {
+    system::programs(&[("python3", "python3")])?;
+    let tests = workspace("package(raft-check) & test(/^planted::/)")?;
+    run_checked(tests.args(["--run-ignored", "only", "--no-capture"]))
+}
+
 /// The first tier tests the core with all its features.
 pub(super) fn core_without_features() -> Result<()> {
     // Without optimisation, these tests compile in a fifth of the time, which outweighs their slower run.

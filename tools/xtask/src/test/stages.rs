@@ -62,6 +62,7 @@ const LONG_TIER: &[Stage] = &[
     ("release", native::release, "recordings replay to the same fingerprints in a release build"),
     ("tables", native::tables, "the answers for 5,000 tables of logs agree with a brute-force search"),
     ("mutants", native::mutants, "switching a rule off changes the fingerprint of a fault run"),
+    ("planted", native::planted, "the checker notices each bug that a script plants in a Raft, or a file says why not"),
     ("latest-trunk", latest_trunk, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
     ("stops", stops, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
     ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
