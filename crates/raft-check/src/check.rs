@@ -10,6 +10,7 @@ use crate::spelling::{Ability, Mapping, Spelling};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -19,6 +20,8 @@ pub struct Settings {
     pub mapping: Mapping,
     /// The number of exams that run at the same time.
     pub jobs: usize,
+    /// Exams that only wait for a long election timeout may run more than `jobs` at a time.
+    pub adapts_jobs: bool,
     /// Chooses the faults of the cluster run.
     pub seed: u64,
     /// Findings name a likely cause.
@@ -37,9 +40,23 @@ impl Default for Settings {
                 .map_or(2, usize::from)
                 .saturating_mul(4)
                 .min(16),
+            adapts_jobs: false,
             seed: 0,
             hints: true,
             has_adapter: false,
+        }
+    }
+}
+
+impl Settings {
+    fn workers(&self, timeout: Duration) -> usize {
+        const QUICK_TIMEOUT_MS: u128 = 250;
+        const WORKERS_MAX: usize = 32;
+        let jobs = self.jobs.max(1);
+        let scaled = usize::try_from(jobs as u128 * timeout.as_millis() / QUICK_TIMEOUT_MS);
+        match scaled {
+            Ok(scaled) if self.adapts_jobs => scaled.min(WORKERS_MAX).max(jobs),
+            _ => jobs,
         }
     }
 }
@@ -116,7 +133,15 @@ pub fn check(
         .partition(|job| is_chosen(&job.rule()));
     // The cluster runs take longest, so they start first.
     jobs.sort_by_key(|job| matches!(job, Job::Exam(_)));
-    let mut outcomes = run_all(&jobs, launch, spelling, settings, progress)?;
+    // A program that polls its input needs a CPU even while it waits, and many copies would disturb each other's exams.
+    let only_waits = |job: &Job| settings.has_adapter || matches!(job, Job::Exam(exam) if exam.only_waits());
+    let (count, done) = (jobs.len(), AtomicUsize::new(0));
+    let (waiting, busy): (Vec<_>, Vec<_>) = jobs.into_iter().partition(only_waits);
+    let finished = || progress(done.fetch_add(1, Ordering::Relaxed) + 1, count);
+    let run_case = |case: &Job| run(case, launch, spelling, settings);
+    let mut outcomes = run_all(&busy, spelling, settings.jobs, &run_case, &finished)?;
+    let workers = settings.workers(spelling.timeout);
+    outcomes.extend(run_all(&waiting, spelling, workers, &run_case, &finished)?);
     name_each_bug_once(&mut outcomes);
     let is_referred_to = |job: &Job| {
         let mut simpler = outcomes
@@ -125,7 +150,7 @@ pub fn check(
         simpler.any(|(name, _)| *name == job.rule().name)
     };
     others.retain(is_referred_to);
-    let verdicts: BTreeMap<_, _> = (run_all(&others, launch, spelling, settings, &|_, _| {})?.iter())
+    let verdicts: BTreeMap<_, _> = (run_all(&others, spelling, settings.jobs, &run_case, &|| {})?.iter())
         .chain(&outcomes)
         .map(|outcome| (outcome.finding.rule.name.clone(), outcome.finding.verdict))
         .collect();
@@ -158,10 +183,10 @@ pub fn check(
 /// Runs the cases of all jobs in order, several at a time. Returns an outcome for each job.
 fn run_all(
     jobs: &[Job],
-    launch: &dyn Launch,
     spelling: &Spelling,
-    settings: &Settings,
-    progress: &(dyn Fn(usize, usize) + Sync),
+    workers: usize,
+    run_case: &(dyn Fn(&Job) -> Result<Outcome, Problem> + Sync),
+    finished: &(dyn Fn() + Sync),
 ) -> Result<Vec<Outcome>, Problem> {
     let outcomes: Vec<Mutex<CaseOutcomes>> = jobs.iter().map(|_| Mutex::default()).collect();
     let outcomes_of = |job: usize| outcomes[job].lock().unwrap_or_else(PoisonError::into_inner);
@@ -169,26 +194,26 @@ fn run_all(
     for (number, job) in jobs.iter().enumerate() {
         cases.extend(job.cases(spelling).into_iter().map(|case| (number, case)));
     }
-    let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
+    let next = AtomicUsize::new(0);
     let work = || loop {
         let position = next.fetch_add(1, Ordering::Relaxed);
         let Some((job, case)) = cases.get(position) else {
             return Ok(());
         };
         if !outcomes_of(*job).are_final() {
-            let outcome = run(case, launch, spelling, settings)?;
+            let outcome = run_case(case)?;
             outcomes_of(*job).insert(position, outcome);
         }
         if cases
             .get(position + 1)
             .is_none_or(|(following, _)| following != job)
         {
-            progress(done.fetch_add(1, Ordering::Relaxed) + 1, jobs.len());
+            finished();
         }
     };
     let stop_others = |_: &Problem| next.store(cases.len(), Ordering::Relaxed);
     std::thread::scope(|scope| {
-        let workers: Vec<_> = (0..settings.jobs.max(1))
+        let workers: Vec<_> = (0..workers.max(1))
             .map(|_| scope.spawn(|| work().inspect_err(stop_others)))
             .collect();
         workers.into_iter().try_for_each(|worker| {
@@ -221,14 +246,13 @@ fn refer_to_simpler_exam(
             );
             return Finding::new(&finding.rule, Verdict::CannotTell, reason);
         }
-        (_, Verdict::Broken) | (Some(Verdict::Passed), Verdict::Passed) => {}
+        (_, Verdict::Broken) => {}
         (Some(Verdict::Passed), _) => {
             let advice =
                 format!("That step worked in `{name}`, so look at the messages that came before it here.");
             finding.reason = append_sentence(&what, &advice);
         }
         _ => {
-            finding.verdict = Verdict::CannotTell;
             finding.reason = append_sentence(
                 &what,
                 &format!("Settle `{name}` first, which is about that step."),

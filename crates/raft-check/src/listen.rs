@@ -124,6 +124,7 @@ pub(crate) fn listen(
         }),
         obstructed: None,
         takes_one_entry: false,
+        installs_snapshots: false,
         early_end: fault_free_run.early_end.as_ref().map(Problem::to_string),
         hang: fault_free_run.hang,
         fault_free_run: transcript,
@@ -162,6 +163,8 @@ pub(crate) fn listen(
         } else if spelling.doubts.fields(false).is_none() {
             spelling.takes_one_entry = exam::takes_one_entry(launch, &spelling)?;
             probe::learn_append_replies(launch, &mut spelling)?;
+            spelling.installs_snapshots =
+                spelling.has(Ability::Snapshots) && exam::installs_snapshots(launch, &spelling)?;
             let is_flag = spelling
                 .reader
                 .success_outcome

@@ -127,7 +127,7 @@ mod tests {
         assert!(!counts.contains(&0), "{counts:?}");
         assert_eq!(
             counts.iter().sum::<usize>(),
-            182,
+            181,
             "the guide has this number: {counts:?}"
         );
     }

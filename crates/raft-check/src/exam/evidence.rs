@@ -121,6 +121,15 @@ impl Attempt<'_> {
         })
     }
 
+    pub(super) fn wait_for_term(&mut self, peer: usize, term: i64) -> StepResult {
+        let led = self.last_term_mapping().1;
+        self.require(&format!("You sent {} no snapshot", name(peer)), |attempt| {
+            attempt.peers[peer].term > led
+        })?;
+        self.bind_term(term, self.peers[peer].term);
+        Ok(())
+    }
+
     /// Waits until the leader has nothing new for a peer, so that it has had its chance to make the exam's mistake.
     pub(super) fn wait_until_settled(&mut self, peer: usize) -> StepResult {
         let count = |attempt: &Self| attempt.peers[peer].offers.len();

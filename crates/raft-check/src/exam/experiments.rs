@@ -101,3 +101,24 @@ pub(crate) fn takes_one_entry(launch: &dyn Launch, spelling: &Spelling) -> Resul
     }
     Ok(false)
 }
+
+/// Returns whether a snapshot that the checker sends has any effect on a follower.
+pub(crate) fn installs_snapshots(launch: &dyn Launch, spelling: &Spelling) -> Result<bool, Problem> {
+    let script = "
+        B has term 2 log 2 2 2 2
+        B sends snapshot upto 3 -> any
+        you apply 3
+        B sends append after 3 -> accepted";
+    for _ in 0..3 {
+        let mut attempt = Attempt::new(launch, spelling, 3, None);
+        let result = run(&mut attempt, script);
+        let is_restored = |event: &Event| matches!(event.meaning, Meaning::Restored(_));
+        match result {
+            Err(StopReason::Problem(Problem::Interrupted)) => return Err(Problem::Interrupted),
+            _ if attempt.wire.transcript.events.iter().any(is_restored) => return Ok(true),
+            Err(StopReason::TimerInterfered(_)) => {}
+            result => return Ok(result.is_ok()),
+        }
+    }
+    Ok(false)
+}

@@ -18,7 +18,7 @@ mod small_scripts;
 mod steps;
 
 pub(crate) use cases::CaseOutcomes;
-pub(crate) use experiments::takes_one_entry;
+pub(crate) use experiments::{installs_snapshots, takes_one_entry};
 pub(crate) use repeats::name_each_bug_once;
 
 use crate::exam::attempt::{Attempt, StopReason};
@@ -28,7 +28,7 @@ use crate::exam::repeats::Overlap;
 use crate::exam::script::{Line, Step};
 use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
-use crate::report::{Finding, Rule, Verdict};
+use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
 use crate::trace::{self, Evidence};
 use serde::Deserialize;
@@ -91,8 +91,7 @@ pub(crate) struct Outcome {
     pub(crate) finding: Finding,
     /// What the node has done wrong, without any explanation.
     failure: String,
-    /// A simpler exam that may fail for the same reason, and what the node has done in this one. After a pass, an exam
-    /// without whose pass this one shows nothing, and why.
+    /// A simpler exam that may fail for the same reason, and what the node has done in this one.
     pub(crate) simpler_exam: Option<(String, String)>,
     /// Other exams may explain the failure, if they are part of the check.
     overlap: Option<Overlap>,
@@ -149,15 +148,22 @@ impl Exam {
         needs
     }
 
+    /// Returns whether its cases spend nearly all their time waiting for one election timeout.
+    pub(crate) fn only_waits(&self) -> bool {
+        self.small_logs.is_some() && self.rule.topic != Topic::Commit
+    }
+
     /// Runs one of [`Self::cases`].
     pub(crate) fn run_attempts(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
         let mut outcome = self.run_script(launch, spelling)?;
         match outcome.finding.verdict {
             Verdict::Broken => return Ok(self.earlier_failure(launch, spelling)?.unwrap_or(outcome)),
-            Verdict::Passed if sends(&self.script, Kind::Snapshot) && self.rule.name != INSTALL_SNAPSHOT => {
+            Verdict::Passed if sends(&self.script, Kind::Snapshot) && !spelling.installs_snapshots => {
                 let doubt =
                     "You did nothing wrong, but you were not seen to install any snapshot of the checker.";
-                outcome.simpler_exam = Some((INSTALL_SNAPSHOT.to_owned(), doubt.to_owned()));
+                outcome.finding = Finding::new(&self.rule, Verdict::CannotTell, doubt);
+                outcome.simpler_exam = (self.rule.name != INSTALL_SNAPSHOT)
+                    .then(|| (INSTALL_SNAPSHOT.to_owned(), doubt.to_owned()));
             }
             _ => {}
         }

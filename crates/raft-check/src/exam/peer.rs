@@ -5,6 +5,9 @@ use crate::message::{Entry, Kind, Request, length, prefix, term_at};
 use crate::spelling::{ReplyCase, Sample};
 use std::collections::BTreeSet;
 
+/// So far that the node's next two elections show whether it has adopted the term.
+const TERM_JUMP: i64 = 4;
+
 #[derive(Default)]
 pub(super) struct Peer {
     pub(super) term: i64,
@@ -30,7 +33,10 @@ impl Peer {
             Behaviour::Votes | Behaviour::VotesTwice | Behaviour::RefusesVotes | Behaviour::HoldsVotes => {
                 self.votes = Some(behaviour);
             }
-            Behaviour::Follows | Behaviour::HoldsConfirmations | Behaviour::HoldsReplies => {
+            Behaviour::Follows
+            | Behaviour::RefusesSnapshots
+            | Behaviour::HoldsConfirmations
+            | Behaviour::HoldsReplies => {
                 (self.votes, self.follows, self.limit) = (Some(Behaviour::Votes), Some(behaviour), None);
             }
             Behaviour::DropsEntriesAfter(index) => self.limit = Some(index),
@@ -53,6 +59,11 @@ impl Peer {
         } else {
             self.follows
         }?;
+        if behaviour == Behaviour::RefusesSnapshots && request.kind == Kind::Snapshot {
+            self.term = self.term.max(request.term + TERM_JUMP);
+        } else if behaviour == Behaviour::RefusesSnapshots && request.term < self.term {
+            return None;
+        }
         if request.term < self.term {
             return Some(ReplyCase::Refused);
         }

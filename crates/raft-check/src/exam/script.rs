@@ -79,6 +79,8 @@ pub(super) enum Behaviour {
     Follows,
     HoldsConfirmations,
     HoldsReplies,
+    /// It follows until it is sent a snapshot. From then on it is in a later term, and gets nothing but snapshots.
+    RefusesSnapshots,
     DropsEntriesAfter(i64),
 }
 
@@ -99,6 +101,8 @@ pub(super) enum Step {
     RefuseSnapshot(usize),
     WaitUntilSettled(usize),
     WaitForSnapshot(usize),
+    /// Waits until a peer is in a later term than the node, and gives that term this number.
+    WaitForTerm(usize, i64),
     StillInTerm(i64),
     TimeOut {
         term: i64,
@@ -315,6 +319,7 @@ fn step(words: &[&str]) -> Option<Step> {
             };
             Step::LastEntry(ends.split(|word| *word == "or").map(end).collect::<Option<_>>()?)
         }
+        ["wait", "until", from, "is", "in", "term", term] => Step::WaitForTerm(peer(from)?, number(term)?),
         ["you", "keep", "refusing", from] => Step::KeepRefusing(peer(from)?),
         [from, "refuses", "the", "snapshot"] => Step::RefuseSnapshot(peer(from)?),
         ["wait", "until", from, "holds", "a", "snapshot"] => Step::WaitForSnapshot(peer(from)?),
@@ -391,6 +396,7 @@ fn behaviour(words: &[&str]) -> Option<Behaviour> {
         ["holds", "votes"] => Behaviour::HoldsVotes,
         ["follows"] => Behaviour::Follows,
         ["holds", "confirmations"] => Behaviour::HoldsConfirmations,
+        ["refuses", "snapshots"] => Behaviour::RefusesSnapshots,
         ["holds", "replies"] => Behaviour::HoldsReplies,
         ["loses", "entries", "after", index] => Behaviour::DropsEntriesAfter(index.parse().ok()?),
         _ => return None,

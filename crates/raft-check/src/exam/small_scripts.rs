@@ -213,7 +213,8 @@ impl SmallCase {
     /// After the request, the leader repairs the log. The follower then leads, and a read shows what it had applied.
     fn stale_commit_script(&self, group: Group, has: Abilities<'_>) -> Option<String> {
         let (common, commit) = (self.common(), self.own.len());
-        if common + 1 != commit || commit > self.leader.len() {
+        // A node need not apply entry 1 if its leaders begin with a no-op.
+        if commit < 2 || common + 1 != commit || commit > self.leader.len() {
             return None;
         }
         let (setup, sender) = self.setup(&self.leader);

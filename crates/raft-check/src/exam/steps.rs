@@ -45,6 +45,7 @@ impl Attempt<'_> {
                 held.retain(|(_, held)| held.request.kind == Kind::Snapshot);
                 return self.release_refusals(peer);
             }
+            Step::WaitForTerm(peer, term) => return self.wait_for_term(peer, term),
             Step::WaitForSnapshot(peer) => return self.wait_for_snapshot(peer),
             Step::WaitUntilHeld(peer, count) => return self.wait_until_held(peer, count),
             Step::WaitUntilSettled(peer) => return self.wait_until_settled(peer),

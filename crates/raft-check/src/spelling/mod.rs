@@ -107,6 +107,8 @@ pub(crate) struct Spelling {
     pub(crate) unanswered: Vec<Kind>,
     /// Its followers may store only the first entry of an append, so they get one at a time.
     pub(crate) takes_one_entry: bool,
+    /// A follower was seen to install a snapshot that the checker has written.
+    pub(crate) installs_snapshots: bool,
     /// A sentence about something that it relies on, and that a check does not provide. Any exam may fail for that.
     pub(crate) obstacle: Option<String>,
     /// Exams that need this may also pass because of the obstacle, so they are not given.

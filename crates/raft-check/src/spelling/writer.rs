@@ -547,7 +547,9 @@ impl RequestFormat {
         let pointers = reader.pointers(&samples.first()?.0, kind);
         let bodies: Vec<_> = all.iter().map(|(body, _)| body).collect();
         let carried = CarriedRequest::find(&bodies, &pointers).filter(|_| kind != Kind::Snapshot);
-        let term_copies = copies_of(pointers.term.as_ref(), &samples);
+        let mut term_copies = copies_of(pointers.term.as_ref(), &samples);
+        // In a calm run, the `term` inside a snapshot is the leader's too.
+        term_copies.retain(|pointer| !pointers.covers(pointer));
         let mut known = pointers.all();
         known.extend(&term_copies);
         known.extend(carried.as_ref().map(|carried| &carried.pointer));

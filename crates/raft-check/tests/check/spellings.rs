@@ -107,6 +107,26 @@ fn other_names_are_understood() {
 }
 
 #[test]
+fn term_inside_a_snapshot_is_not_taken_for_that_of_the_leader() {
+    let translator: Translator = |body, is_outgoing| {
+        if is_outgoing && body["type"] == "install_snapshot" {
+            let mut take = |name: &str| body.as_object_mut().unwrap().remove(name);
+            body["snapshot"] =
+                json!({ "index": take("last_included_index"), "term": take("last_included_term") });
+        } else if let Some(snapshot) = body.as_object_mut().unwrap().remove("snapshot") {
+            body["last_included_index"] = snapshot["index"].clone();
+            body["last_included_term"] = snapshot["term"].clone();
+        }
+        true
+    };
+    let core = Core {
+        translator,
+        ..Core::default()
+    };
+    assert_passed(&report(&core, &["conflicting-snapshot", "snapshot-log-end"]), 2);
+}
+
+#[test]
 fn logs_that_count_from_0_or_2_are_understood() {
     assert_understood(|body, is_outgoing| shift(body, if is_outgoing { -1 } else { 1 }));
     assert_understood(|body, is_outgoing| shift(body, if is_outgoing { 1 } else { -1 }));

@@ -50,10 +50,11 @@ pub(crate) enum Bug {
     SnapshotReplyConfirmsLog,
     SnapshotReplyBringsNoTerm,
     SnapshotWipesLog,
+    IgnoresSnapshots,
 }
 
 /// Each bug, and the exam that is meant to find it.
-pub(crate) const BUGS: [(Bug, &str); 48] = [
+pub(crate) const BUGS: [(Bug, &str); 49] = [
     (Bug::VotesTwice, "one-vote"),
     (Bug::CountsVotesTwice, "repeated-vote"),
     (Bug::SteppingDownClearsVote, "candidate-vote-kept"),
@@ -102,4 +103,5 @@ pub(crate) const BUGS: [(Bug, &str); 48] = [
     (Bug::SnapshotReplyConfirmsLog, "snapshot-counted"),
     (Bug::SnapshotReplyBringsNoTerm, "on-snapshot-reply"),
     (Bug::SnapshotWipesLog, "late-snapshot"),
+    (Bug::IgnoresSnapshots, "install-snapshot"),
 ];

@@ -326,7 +326,8 @@ fn cluster_runs_find_bugs_in_restarts_and_snapshots() {
         (Bug::RestoresOldSnapshot, "cluster-snapshots"),
     ] {
         let grade_of = |seed| grade(&run(Style::default().with(bug), seed, &[name.to_owned()]));
-        assert!((0..10).any(|seed| grade_of(seed) == Grade::Broken), "{name}");
+        // Only about one run in twenty shows the second bug.
+        assert!((80..160).any(|seed| grade_of(seed) == Grade::Broken), "{name}");
     }
 }
 

@@ -229,7 +229,9 @@ impl Raft {
                 if theirs >= term {
                     match_index = snapshot.last_included_index;
                     self.follow(leader_id);
-                    self.install(snapshot);
+                    if !self.has(Bug::IgnoresSnapshots) {
+                        self.install(snapshot);
+                    }
                 }
                 return Some(Message::InstallSnapshotReply { term, match_index });
             }

@@ -362,7 +362,9 @@ impl Style {
             }
             Bug::AppendsAllAfterConflict => (self.cuts_then_refuses, self.stores_one_entry) = (false, false),
             Bug::SnapshotReplyConfirmsLog => (self.lacks_snapshots, self.hint) = (false, Hint::Conflict),
-            Bug::SnapshotReplyBringsNoTerm | Bug::SnapshotWipesLog => self.lacks_snapshots = false,
+            Bug::SnapshotReplyBringsNoTerm | Bug::SnapshotWipesLog | Bug::IgnoresSnapshots => {
+                self.lacks_snapshots = false
+            }
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,
             Bug::FollowerTakesNoTermFromAppends => self.campaigns_at_start = true,

@@ -155,3 +155,9 @@ fn enumeration_reports_its_smallest_failing_case() {
         found.reason
     );
 }
+
+#[test]
+fn snapshot_that_is_never_installed_passes_no_exam() {
+    let style = Style::default().with(Bug::IgnoresSnapshots);
+    assert_eq!(verdicts(style, "late-snapshot"), [CannotTell]);
+}

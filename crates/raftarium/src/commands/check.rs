@@ -73,7 +73,7 @@ pub(crate) struct Args {
     /// Time after which the remaining exams are given up.
     #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = humantime::parse_duration)]
     time_limit: Duration,
-    /// Number of exams at the same time [default: four per CPU, at most 16].
+    /// Number of exams at the same time [default: from four per CPU up to 32, by the election timeout].
     #[arg(short, long, value_name = "N", value_parser = number(1..=64_usize))]
     jobs: Option<usize>,
 }
@@ -176,6 +176,7 @@ fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
     }
     (settings.only, settings.hints) = (args.only.clone(), !args.no_hints);
     (settings.jobs, settings.has_adapter) = (args.jobs.unwrap_or(settings.jobs), args.lab.is_some());
+    settings.adapts_jobs = args.jobs.is_none();
     settings.seed = getrandom::u64().unwrap_or_default();
     let limits = Limits {
         stop: stop.flag(),
