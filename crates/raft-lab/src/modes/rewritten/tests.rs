@@ -55,6 +55,12 @@ fn longest_log_waits_at_the_wrong_vote_and_ends_at_the_lost_write() {
     assert_eq!(stops.last().unwrap().says, "Your Raft loses a confirmed write.");
     assert!(seconds <= 75, "{seconds}");
     assert!(lab.focus().notes[0].text.ends_with(" is lost"));
+    let titles: Vec<_> = lab.feed().story.iter().map(|line| line.title()).collect();
+    let tells = |words| titles.iter().any(|title| title.contains(words));
+    assert!(
+        tells("has overwritten a committed entry") && !tells("has repaired"),
+        "{titles:?}"
+    );
 
     let mut opened = Lab::new(Settings::plain(), 1, Speed::AUTO).unwrap();
     opened.open(&lab.recording()).unwrap();

@@ -141,6 +141,15 @@ impl ClusterEvent {
             },
             &Event::Truncated {
                 first, last, leader, ..
+            } if network.logs.was_committed(first, last) => Self::Other(Box::new(LineContent {
+                subject: names(&[leader]),
+                says: texts::overwrites_committed(node),
+                why: texts::was_committed(first.index),
+                state: State::Bad,
+                ..LineContent::default()
+            })),
+            &Event::Truncated {
+                first, last, leader, ..
             } => {
                 let write = network.logs.write_among(first, last).filter(|_| is_safe);
                 let repair = Repair {

@@ -5,6 +5,7 @@ use raft_sim::{Event, EventKind, Index, LogId, LossReason, NodeId, PacketKind, R
 use std::collections::{BTreeMap, BTreeSet};
 
 const UNCONFIRMED_WRITES_MAX: usize = 32;
+const COMMITTING_TERMS_MAX: usize = 16;
 
 /// An entry whose commit no client has been told of.
 #[derive(Clone, Debug)]
@@ -25,11 +26,17 @@ pub(super) struct Logs {
     commit: Index,
     /// The term of the entry at `commit`.
     commit_term: Term,
+    /// The last entry that the leader of each recent term has committed, at [`slot_of`] that term.
+    commit_by_term: [LogId; COMMITTING_TERMS_MAX],
     /// The first entry of the latest leader.
     term_start: LogId,
     /// Nodes that a fault has kept from the leader. A follower that is merely slower than the majority is not
     /// among them.
     away: BTreeSet<NodeId>,
+}
+
+fn slot_of(term: Term) -> usize {
+    usize::try_from(term.0 % COMMITTING_TERMS_MAX as u64).unwrap_or(0)
 }
 
 impl Logs {
@@ -81,7 +88,11 @@ impl Logs {
                 upto,
                 why: CommitReason::Majority { entry, .. },
                 ..
-            }) => (self.commit_term, self.commit) = (self.commit_term, self.commit).max((*entry, *upto)),
+            }) => {
+                (self.commit_term, self.commit) = (self.commit_term, self.commit).max((*entry, *upto));
+                let known = &mut self.commit_by_term[slot_of(*entry)];
+                (known.term, known.index) = (known.term, known.index).max((*entry, *upto));
+            }
             _ => {}
         }
     }
@@ -104,6 +115,15 @@ impl Logs {
         self.unconfirmed.iter().find(|Write { entry, .. }| {
             *entry == first || entry.term == last.term && (first.index..=last.index).contains(&entry.index)
         })
+    }
+
+    /// Returns `true` if the entry `first` of a log that ends with `last` was committed, and not another at its index.
+    pub(super) fn was_committed(&self, first: LogId, last: LogId) -> bool {
+        let covers = |term| {
+            let known = self.commit_by_term[slot_of(term)];
+            known.term == term && known.index >= first.index
+        };
+        covers(first.term) || covers(last.term)
     }
 
     pub(super) fn is_committed(&self, index: Index) -> bool {

@@ -2,6 +2,7 @@
 
 use super::logs::Logs;
 use crate::topology::islands::groups;
+use raft_sim::edits::RuleName;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
     Action, Event, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId, PacketKind, Record, Role,
@@ -57,6 +58,8 @@ pub(super) struct Network {
     too_slow: Option<(Micros, Micros)>,
     /// True if the rule is off that a read waits for the state machine.
     pub(super) reads_skip_apply: bool,
+    /// Whether the rule that counts votes is rewritten, and the one that counts copies.
+    has_other_quorum: [bool; 2],
     pub(super) logs: Logs,
 }
 
@@ -232,6 +235,10 @@ impl Network {
             Action::CutBoth { a, b } => cut.extend([(*a, *b), (*b, *a)]),
             Action::MendBoth { a, b } => cut.retain(|way| *way != (*a, *b) && *way != (*b, *a)),
             Action::MendAll => cut.clear(),
+            Action::EditRule {
+                rule: rule @ (RuleName::Win | RuleName::Commit),
+                text,
+            } => self.has_other_quorum[usize::from(*rule == RuleName::Commit)] = text != rule.paper_text(),
             Action::Partition { groups } => {
                 let groups = self.sides(groups);
                 let side = |node: &NodeId| groups.iter().position(|group| group.contains(node));
@@ -380,8 +387,9 @@ impl Network {
         (self.runs(node) && others.iter().any(receives)).then_some(others)
     }
 
-    /// Returns true if a node can exchange messages with a majority.
+    /// Returns true if a node can exchange messages with a majority, or a rewritten rule may ask for fewer.
     pub(super) fn reaches_majority(&self, from: NodeId) -> bool {
-        self.reach(from).len() >= usize::try_from(self.needed()).unwrap_or(usize::MAX)
+        self.has_other_quorum.contains(&true)
+            || self.reach(from).len() >= usize::try_from(self.needed()).unwrap_or(usize::MAX)
     }
 }

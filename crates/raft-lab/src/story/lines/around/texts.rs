@@ -16,6 +16,19 @@ pub(super) fn repairs(follower: NodeId) -> String {
         "hat das Log von {follower} repariert"
     )
 }
+pub(super) fn overwrites_committed(follower: NodeId) -> String {
+    let follower = node_name(follower);
+    say!(
+        "has overwritten a committed entry of {follower}",
+        "hat einen committeten Eintrag von {follower} überschrieben"
+    )
+}
+pub(super) fn was_committed(index: Index) -> String {
+    say!(
+        "Raft's rules would have kept entry {index}",
+        "Mit Rafts Regeln wäre Eintrag {index} geblieben"
+    )
+}
 pub(super) fn agree_up_to(agreed: Index, follower: NodeId) -> String {
     let follower = node_name(follower);
     if agreed == Index::ZERO {
