@@ -19,6 +19,7 @@ for (const [name, size] of Object.entries(SIZES))
 
     const ownLog = dialog(lab).locator("[data-row]").first();
     await expect(ownLog.locator(".row-name")).toHaveText("you");
+    await expect(ownLog.locator(".row-state")).toHaveText("term 2");
     await dialog(lab).locator('[data-step="1"]').click();
     await expect(page.locator("[data-json]")).toContainText('"prev_log_index":0');
     await expect(ownLog).not.toContainText("x=70001");

@@ -120,15 +120,16 @@ impl Grid {
         Self { slots, ..self }
     }
 
-    /// A narrow grid with `slots` columns, and without the state and the lines below the rows.
-    pub(crate) fn bare(area: Rect, rows: usize, slots: u32) -> Self {
+    /// A narrow grid with `slots` columns, without the lines below the rows, and with at most a short state.
+    pub(crate) fn bare(area: Rect, rows: usize, slots: u32, has_state: bool) -> Self {
         let grid = Self::new(area, rows);
+        let state = area.right - if has_state { grid.font * 5.0 } else { 0.0 };
         let top = area.top + grid.font * 1.6;
         Self {
             top,
-            state: area.right,
+            state,
             slots,
-            slot: (area.right - grid.left) / f64::from(slots),
+            slot: (state - grid.left) / f64::from(slots),
             rows_height: (area.bottom - top).min(ROW_PITCH_MAX * count_as_f64(rows)),
             ..grid
         }

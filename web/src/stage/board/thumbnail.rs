@@ -77,7 +77,8 @@ impl Thumbnail {
     }
 
     pub(crate) fn draw(&self, area: Rect) -> Element {
-        let grid = Grid::bare(area, self.rows().len(), self.slots);
+        let has_state = self.rows().iter().any(|row| !row.head.state.is_empty());
+        let grid = Grid::bare(area, self.rows().len(), self.slots, has_state);
         let (table, board) = (&self.table, make("g", "board"));
         let geometry = Geometry { grid, table };
         remarks::headings(&board, &geometry);
@@ -119,6 +120,11 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
             )
         }
     };
+    // Term 0 means that no message has shown one.
+    let shown_term = match row.term {
+        0 => String::new(),
+        term => crate::i18n::term(term.into()),
+    };
     let head = RowHeader {
         node,
         name: letter(node),
@@ -130,7 +136,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
         snapshot: (0, 0),
         durable: 0,
         confirmed: 0,
-        state: Vec::new(),
+        state: vec![shown_term],
         keys: 0,
         progress: None,
         behind: None,
