@@ -217,7 +217,7 @@ impl FaultFreeRun {
         let hang = (!has_crashed)
             .then(|| listener.find_hang(has_own_clients))
             .flatten();
-        if has_own_clients && listener.leader.is_none() && buffers_output(&listener.wire.transcript.events) {
+        if has_own_clients && buffers_output(&listener.wire.transcript.events, listener.leader.is_some()) {
             let text = "the program's messages arrive in bursts, several elections at a time. Flush standard output \
                         after each message";
             return Err(Problem::Output(text.to_owned()));
@@ -266,7 +266,9 @@ impl FaultFreeRun {
 }
 
 /// Returns whether a node has ended a long silence with the vote requests of several elections at once.
-fn buffers_output(events: &[Event]) -> bool {
+fn buffers_output(events: &[Event], has_leader: bool) -> bool {
+    // A node whose timer never restarts campaigns a few times in a row too, until it wins.
+    let terms_min = if has_leader { 8 } else { 3 };
     (0..NODES).any(|node| {
         let own: Vec<_> = (events.iter())
             .filter(|event| event.from == Endpoint::Node(node))
@@ -277,7 +279,7 @@ fn buffers_output(events: &[Event]) -> bool {
             let silence = start - std::mem::replace(&mut previous_end, end);
             let requests = burst.iter().filter_map(|event| event.request());
             let terms: BTreeSet<_> = requests.map(|request| request.term).collect();
-            terms.len() >= 3 && silence > 5 * BURST_TIME && end - start < BURST_TIME
+            terms.len() >= terms_min && silence > 5 * BURST_TIME && end - start < BURST_TIME
         })
     })
 }

@@ -180,7 +180,13 @@ impl SmallCase {
         if !self.is_heartbeat() || self.after == 0 {
             return None;
         }
-        let ((setup, sender), index) = (self.setup(&self.leader), self.after);
+        // The two terms in the request must differ, or a node could take one for the other.
+        let is_newest = self.is_refused() && self.leader[self.after - 1] == self.term;
+        let case = Self {
+            term: self.term + i64::from(is_newest),
+            ..self.clone()
+        };
+        let ((setup, sender), index) = (case.setup(&self.leader), self.after);
         let (late, log) = match (group, self.relation()) {
             (Group::SnapshotBeyond, Relation::Gap) | (Group::SnapshotDiffers, Relation::PreviousDiffers) => {
                 ("", &self.leader[..index])

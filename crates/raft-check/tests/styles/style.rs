@@ -336,8 +336,9 @@ impl Style {
             Bug::ConfirmsOwnTail => {
                 (self.match_index, self.no_op, self.heartbeat_reply) = (true, false, HeartbeatReply::Normal);
             }
-            // A no-op makes the leader's log newer than that of any candidate of its term.
-            Bug::WinningClearsVote => self.no_op = false,
+            // A no-op makes the leader's log newer than that of any candidate of its term, and takes the place of its
+            // first heartbeat.
+            Bug::WinningClearsVote | Bug::HeartbeatUnchecked => self.no_op = false,
             Bug::RefusedVoteResetsTimer => self.pre_vote = false,
             Bug::VoteNotPersisted
             | Bug::LogNotPersisted
@@ -354,8 +355,6 @@ impl Style {
             }
             // Cutting first changes the length, which makes this bug harmless.
             Bug::PersistsOnlyNewLength => (self.lacks_restarts, self.cuts_then_refuses) = (false, false),
-            // Only a new leader without a no-op sends a heartbeat to a follower whose log it does not know.
-            Bug::HeartbeatUnchecked => self.no_op = false,
             Bug::LonelyLeaderClearsVote => {
                 (self.checks_quorum, self.no_op, self.heartbeat_reply) =
                     (true, false, HeartbeatReply::Normal);
@@ -363,7 +362,7 @@ impl Style {
             Bug::AppendsAllAfterConflict => (self.cuts_then_refuses, self.stores_one_entry) = (false, false),
             Bug::SnapshotReplyConfirmsLog => (self.lacks_snapshots, self.hint) = (false, Hint::Conflict),
             Bug::SnapshotReplyBringsNoTerm | Bug::SnapshotWipesLog | Bug::IgnoresSnapshots => {
-                self.lacks_snapshots = false
+                self.lacks_snapshots = false;
             }
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,

@@ -11,6 +11,9 @@ const DETAILED_FAILURES_MAX: usize = 3;
 /// A reason ends with these words and with indented lines, if the program has written to standard error.
 const STDERR_HEADING: &str = " Its last lines on standard error:";
 
+const SHORT_EXAMS: &str =
+    "`short-append` and `short-heartbeat` need a leader that sends a commit index beyond its append.";
+
 /// The file of each exam's trace.
 pub(super) type Traces = BTreeMap<String, String>;
 
@@ -26,12 +29,12 @@ pub(super) fn quoted(word: &str) -> String {
 pub(super) fn print(report: &Report, subject: &str, traces: &Traces, names: &Names, course: Option<Course>) {
     if report.exams.is_empty() && course.is_some() {
         return say!(
-            "That exam does not apply to this lab. Snapshots need a method `Snapshot`, and the lab has no reads."
+            "That exam does not apply to this lab. Snapshots need a method `Snapshot`, and the lab has no reads. {SHORT_EXAMS}"
         );
     }
     if report.exams.is_empty() {
         return say!(
-            "That exam does not apply to this program. Restarts and snapshots need \"supports\": [\"restart\", \"snapshot\"] in `init_ok`."
+            "That exam does not apply to this program. Restarts and snapshots need \"supports\": [\"restart\", \"snapshot\"] in `init_ok`. {SHORT_EXAMS}"
         );
     }
     print_summary(report, course);
