@@ -11,6 +11,7 @@
 //! Only [`Program`] and [`Lab`] use processes and a clock. All else works through [`Nodes`], so tests run it in
 //! virtual time.
 
+mod buffering;
 mod check;
 mod cluster_run;
 mod directory;

@@ -3,6 +3,7 @@
 //! The run has two leaders and a node that falls behind, so that terms, ids and indexes vary. It ends early where a
 //! half-written Raft does.
 
+use crate::buffering;
 use crate::exam;
 use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request, WRITE_VALUES};
 use crate::nodes::{Launch, Problem};
@@ -25,8 +26,6 @@ const SAMPLE_WRITES: usize = 8;
 const BURST_WRITES: usize = 6;
 /// Messages that follow each other within this time belong to the same round.
 const ROUND_TIME: Duration = Duration::from_millis(4);
-/// A full output buffer arrives within this time.
-const BURST_TIME: Duration = Duration::from_millis(200);
 const LEADERS: usize = 2;
 /// With more leaders than nodes, their ids cannot rise in step with their terms.
 const LEADERS_FOR_IDS: usize = NODES + 1;
@@ -217,9 +216,8 @@ impl FaultFreeRun {
         let hang = (!has_crashed)
             .then(|| listener.find_hang(has_own_clients))
             .flatten();
-        if has_own_clients && buffers_output(&listener.wire.transcript.events, listener.leader.is_some()) {
-            let text = "the program's messages arrive in bursts, several elections at a time. Flush standard output \
-                        after each message";
+        if has_own_clients && buffering::is_seen(&listener.wire.transcript, listener.timeout) {
+            let text = "the program's messages arrive late, and several at a time. Flush standard output after each message";
             return Err(Problem::Output(text.to_owned()));
         }
         Ok(Self {
@@ -263,25 +261,6 @@ impl FaultFreeRun {
             (self.events.iter()).any(|event| matches!(event.meaning, Meaning::Answer(_, Answer::Written))),
         )
     }
-}
-
-/// Returns whether a node has ended a long silence with the vote requests of several elections at once.
-fn buffers_output(events: &[Event], has_leader: bool) -> bool {
-    // A node whose timer never restarts campaigns a few times in a row too, until it wins.
-    let terms_min = if has_leader { 8 } else { 3 };
-    (0..NODES).any(|node| {
-        let own: Vec<_> = (events.iter())
-            .filter(|event| event.from == Endpoint::Node(node))
-            .collect();
-        let mut previous_end = Duration::ZERO;
-        own.chunk_by(|a, b| b.at - a.at < BURST_TIME).any(|burst| {
-            let (start, end) = (burst[0].at, burst[burst.len() - 1].at);
-            let silence = start - std::mem::replace(&mut previous_end, end);
-            let requests = burst.iter().filter_map(|event| event.request());
-            let terms: BTreeSet<_> = requests.map(|request| request.term).collect();
-            terms.len() >= terms_min && silence > 5 * BURST_TIME && end - start < BURST_TIME
-        })
-    })
 }
 
 /// Returns whether a heartbeat had a commit index beyond all that its receiver had confirmed in that term.

@@ -154,7 +154,11 @@ impl SmallCase {
             }
             Relation::Late => {
                 let longer = [own, &[self.term]].concat();
-                let next = format!("! B sends append after {} commit {commit} -> accepted", own.len());
+                let end = own.len();
+                let next = format!(
+                    "! B sends append after {end} commit {commit} -> accepted
+                    why: You had confirmed entry {end}, and now you lack it. B may have committed it."
+                );
                 let exchange = format!("{}\nB sends late {request} -> any\n{next}", self.setup(&longer).0);
                 (exchange, format!("{}\nsee: stored", log_is_one_of([&longer[..]])))
             }

@@ -288,7 +288,13 @@ impl Node {
                 }
             }
         }
-        if self.spelling.style.buffers_output && self.output.len() < BUFFERED_MESSAGES {
+        let is_reply_to_node = |message: &Value| {
+            !message["body"]["in_reply_to"].is_null() && message["dest"].as_str().unwrap().starts_with('n')
+        };
+        let style = self.spelling.style;
+        let is_held =
+            style.buffers_output || style.buffers_replies && self.output.iter().all(is_reply_to_node);
+        if is_held && self.output.len() < BUFFERED_MESSAGES {
             return Vec::new();
         }
         std::mem::take(&mut self.output)

@@ -165,6 +165,8 @@ pub(crate) struct Style {
     pub(crate) ends_after_crash: bool,
     /// It does not flush its output, so it cannot be checked, and no seed draws it.
     pub(crate) buffers_output: bool,
+    /// The same for its replies to other nodes alone.
+    pub(crate) buffers_replies: bool,
 
     /// The number in the first node's name, if the program relies on it.
     pub(crate) first_node: Option<usize>,

@@ -136,12 +136,16 @@ fn exam_whose_entries_were_not_stored_points_to_that() {
 
 #[test]
 fn program_that_does_not_flush_is_told_so() {
-    let style = Style {
-        buffers_output: true,
-        ..Style::default()
-    };
-    let result = run(style, 0, &["first-election".to_owned()]);
-    assert!(result.is_err_and(|problem| problem.to_string().contains("Flush standard output")));
+    for buffers_output in [true, false] {
+        let style = Style {
+            buffers_output,
+            buffers_replies: !buffers_output,
+            ..Style::default()
+        };
+        let result = run(style, 0, &["first-election".to_owned()]);
+        print("buffered", style, &result);
+        assert!(result.is_err_and(|problem| problem.to_string().contains("Flush standard output")));
+    }
 }
 
 #[test]

@@ -69,9 +69,9 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
     let again = again.lines().next().unwrap();
     let ran = check_in(&directory, &format!("--no-hints {again}"));
     let trace = std::fs::read_to_string(directory.join("late-append.trace")).unwrap();
-    assert!(ran.out.contains("BROKEN") && trace.contains("entry 4"));
+    assert!(ran.out.contains("BROKEN") && trace.contains("entry 3"));
     assert!(raft_tape::Trace::is_trace(trace.as_bytes()));
-    for text in ["n2 -> n1", r#""node_ids":["n1","n2","#, r#""named_entry":[0,3]"#] {
+    for text in ["n2 -> n1", r#""node_ids":["n1","n2","#, r#""named_entry":[0,2]"#] {
         assert!(trace.contains(text), "{text}: {trace}");
     }
     assert!(!(ran.out + &trace).contains("You cut the log"));
