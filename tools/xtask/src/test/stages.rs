@@ -54,6 +54,7 @@ const SECOND_TIER: &[Stage] = &[
 #[rustfmt::skip]
 const LONG_TIER: &[Stage] = &[
     ("docs", docs, "the documentation builds"),
+    ("semver", semver, "cargo-semver-checks finds no break in the published libraries since the last release"),
     ("core", core, "the core alone: with no feature, with each, and for bare metal"),
     ("small", native::nodes_without_features, "`raftarium` runs a cluster without its default features"),
     ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
@@ -242,6 +243,15 @@ fn docs() -> Result<()> {
     // With the features of the tests, Cargo reuses the dependencies that clippy has checked.
     let doc = cmd!("cargo doc --workspace --no-deps --document-private-items --features raft-node/testing");
     run_checked(doc.env("RUSTDOCFLAGS", "-D warnings"))
+}
+
+fn semver() -> Result<()> {
+    const LAST_RELEASE: &str = "46c31811";
+    pinned::install(&[&pinned::SEMVER_CHECKS])?;
+    // Without a package, it takes all libraries that may be published.
+    run_checked(cmd!(
+        "cargo semver-checks --workspace --baseline-rev {LAST_RELEASE} --release-type minor"
+    ))
 }
 
 fn examples() -> Result<()> {
