@@ -25,6 +25,16 @@ test("tour", async ({ lab, page }) => {
   await save(page, "tour", await figure(page, "main"));
 });
 
+test("rules", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1280, height: 1000 });
+  await page.goto("./?seed=2a#rules/vote");
+  await page.getByRole("button", { name: "Why not just elect the longest log?" }).click();
+  await lab.command("bet-works").click();
+  await expect(page.locator("[data-verdict]")).toContainText("Your Raft loses a confirmed write.", { timeout: 90_000 });
+  await lab.pause();
+  await save(page, "rules", await figure(page, '[data-rule="vote"]'));
+});
+
 test("logs", async ({ lab, page }) => {
   await page.goto("./?seed=2a#logs/1,1,2/1,1,2/1,1/1/1,1,3");
   await lab.command("who-can-win").click();

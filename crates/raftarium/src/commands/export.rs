@@ -47,7 +47,7 @@ enum Form {
     Json,
     /// A link that opens the run in the page.
     Link,
-    /// Packed bytes, about a tenth of the JSON text.
+    /// Packed bytes, a small fraction of the JSON text.
     Bytes,
     /// A Rust test for this repository. It fails as long as the run violates an invariant.
     Test,
