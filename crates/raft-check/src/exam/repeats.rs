@@ -68,3 +68,31 @@ pub(crate) fn name_each_bug_once(outcomes: &mut [Outcome]) {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Exam, Outcome, Overlap, Verdict, name_each_bug_once};
+    use crate::report::Finding;
+
+    #[test]
+    fn case_of_the_table_points_only_to_an_exam_with_the_same_failure() {
+        let exams = Exam::all();
+        let broken = |(name, failure): (&str, &str)| {
+            let exam = exams.iter().find(|exam| exam.rule.name == name).unwrap();
+            Outcome {
+                failure: failure.to_owned(),
+                overlap: name.starts_with("on-").then_some(Overlap::SameFailure),
+                ..Finding::new(&exam.rule, Verdict::Broken, failure).into()
+            }
+        };
+        let mut outcomes = [
+            ("late-vote", "You acted as the leader of term 2."),
+            ("on-heartbeat", "You started no election within 4.0 s."),
+            ("on-granted-vote", "You acted as the leader of term 5."),
+        ]
+        .map(broken);
+        name_each_bug_once(&mut outcomes);
+        let causes = outcomes.map(|outcome| outcome.simpler_exam.map(|(name, _)| name));
+        assert_eq!(causes, [None, None, Some("late-vote".to_owned())]);
+    }
+}
