@@ -92,10 +92,11 @@ fn check_bootstrap(config: &Config, node: u32, addresses: &NodeConfig) -> Result
     };
     if has_no_data && !is_restoring(&directory) && config.bootstrap == Some(false) && !addresses.joins {
         return Err(Error::Unrecoverable(format!(
-            "{} has no data, and `bootstrap = false` forbids founding the cluster again. Check that the disk is \
-             mounted. If it is lost, replace node {node} with a node under another number, or restore a backup if \
-             the majority is lost. If the other nodes were just restored, restore this one from the same backup. If the \
-             cluster has never run, start node {node} once without that setting",
+            "{} has no data, and `bootstrap = false` forbids founding the cluster again. If node {node} is new to a \
+             running cluster, give it `joins = true`. Otherwise check that the disk is mounted. If it is lost, replace \
+             node {node} with a node under another number, or restore a backup if the majority is lost. If the other \
+             nodes were just restored, restore this one from the same backup. If the cluster has never run, start node \
+             {node} once without `bootstrap = false`",
             directory.display()
         )));
     }

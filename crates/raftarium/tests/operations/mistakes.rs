@@ -257,7 +257,12 @@ fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
     (1..=2).for_each(|node| cluster.kill(node));
     let directory = cluster.directory.join("node-1");
     fs::remove_dir_all(&directory).unwrap();
-    let parts = ["node-1 has no data", "`bootstrap = false`", "replace node 1"];
+    let parts = [
+        "node-1 has no data",
+        "`bootstrap = false`",
+        "`joins = true`",
+        "replace node 1",
+    ];
     assert_has(&refused_with_status(4, &cluster, 1), &parts);
     fs::create_dir_all(directory.join("lost+found")).unwrap();
     fs::write(directory.join("README"), "").unwrap();
