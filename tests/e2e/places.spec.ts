@@ -54,10 +54,11 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   test(`no place shows an English sentence when the language is German: ${size}`, long, async ({ lab, page }) => {
     test.setTimeout(180_000);
     await page.setViewportSize(viewport);
-    /** All texts with at least three words, including those for screen readers. Names and numbers are the same in both languages. */
+    /** All texts with at least three words, including those for screen readers. Names, numbers, seeds and the code of rules are the same in both languages. */
     const sentences = () =>
       page.evaluate(() => {
-        const said = document.body.innerText.split("\n");
+        const code = [...document.querySelectorAll("[data-seed], .rule-head code, .clauses li > :first-child")].flatMap((one) => one.textContent!.split("\n")).map((line) => line.trim());
+        const said = document.body.innerText.split("\n").filter((line) => !code.includes(line.replace(/^Seed /, "").trim()));
         for (const name of ["aria-label", "title", "placeholder", "aria-valuetext"])
           for (const one of document.querySelectorAll(`[${name}]`)) said.push(one.getAttribute(name) ?? "");
         // Firefox returns all texts of a drawing on one line.

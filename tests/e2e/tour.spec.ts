@@ -361,8 +361,8 @@ test("the explanation of a word does not cover the caption", async ({ lab, page 
   }
 });
 
-// Split into parts that can run in parallel. The core ends after the second. Figure 7 stands alone, and has its own test.
-const CHAINED = CHAPTERS.filter(({ chapter }) => chapter !== "figure-7");
+// Split into parts that can run in parallel. The core ends after the second. Two chapters stand alone, and have their own tests.
+const CHAINED = CHAPTERS.filter(({ chapter }) => !["figure-7", "partial"].includes(chapter));
 for (let first = 0; first < CHAINED.length; first += 4) {
   const part = CHAINED.slice(first, first + 4);
   test(`chapters ${first + 1} to ${first + part.length} can be completed`, long, async ({ lab, page }) => {
@@ -385,6 +385,20 @@ for (let first = 0; first < CHAINED.length; first += 4) {
     await expect(page.locator("[data-notice]")).toHaveCount(0);
   });
 }
+
+test("the chapter on partial networks can be completed", long, async ({ lab, page }) => {
+  test.setTimeout(120_000);
+  await at(lab, "tour/partial");
+  for (const stop of CHAPTERS.find(({ chapter }) => chapter === "partial")!.stops) {
+    await expect(course(lab)).toHaveAttribute("data-stop", stop.replace("partial/", ""));
+    const progress = (await where(lab))[2];
+    if (progress !== "done") await lab.command(progress === "tries" ? "course-show" : "course-continue").click();
+    await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
+    await lab.command("course-continue").click();
+  }
+  await expect(page.locator('[data-dialog="recap"]')).toBeVisible();
+  await expect(page.locator("[data-notice]")).toHaveCount(0);
+});
 
 test("the chapter on repair leads to figure 7, which returns to its logs and ends in the editor", async ({ lab, page }) => {
   await at(lab, "tour/repair/match-index");
