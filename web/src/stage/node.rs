@@ -351,7 +351,8 @@ impl NodeSvg {
         };
         let is_beside = (position.label.top..position.label.bottom).contains(&position.centre.y);
         let y = match is_beside && second.is_empty() {
-            true => position.centre.y + font * 0.36,
+            // In a flat ring, the label's area is raised above a link.
+            true => (position.centre.y + font * 0.36).min(position.label.bottom - font * 0.2),
             false => position.label.top + font * 0.92,
         };
         set_number(&self.fact_text, "x", position.anchor());
