@@ -1,6 +1,7 @@
 // A learner works through a round of practice.
 import type { Page } from "@playwright/test";
 import { daily, expect, findingsInBothThemes, type Lab, test } from "./lab.ts";
+import { crowding } from "./layout-faults.ts";
 
 const panel = (page: Page) => page.locator(".practice");
 const options = (page: Page) => page.locator('[data-command="practice-answer"]');
@@ -14,8 +15,8 @@ async function answer(lab: Lab): Promise<void> {
   await expect(feedback(lab.page)).toContainText(/\w/);
 }
 
-for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 844, "en"], [1920, 1080, "en"]] as const)
-  test(`a round fits and ends with what went wrong: ${width}x${height}, ${lang}`, daily(width === 1366 || lang === "de"), async ({ lab, page }) => {
+for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 844, "en"], [1920, 1080, "en"], [667, 375, "de"], [844, 390, "en"]] as const)
+  test(`a round fits and ends with what went wrong: ${width}x${height}, ${lang}`, daily(width === 1366 || (width === 390 && lang === "de")), async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize({ width, height });
     await page.goto(`./?lang=${lang}#practice/2a`);
@@ -31,11 +32,14 @@ for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 
       expect(await lab.command("practice-next").boundingBox()).toEqual(before);
       expect(await feedback(page).evaluate((box) => box.scrollHeight - box.clientHeight)).toBeLessThanOrEqual(1);
       if (number <= 6) await page.screenshot({ path: `results/screens/${name}-answered.png`, animations: "disabled" });
+      // An answer's tick or cross sticks out of its button on purpose.
+      expect((await page.evaluate(crowding)).faults.filter((fault) => !fault.startsWith("too wide: practice-answer"))).toEqual([]);
       if (number === 4) expect(await findingsInBothThemes(lab, (theme) => `${name}-${theme}`)).toEqual([]);
       await lab.command("practice-next").click();
     }
     await expect(panel(page)).toHaveAttribute("data-practice", "end");
     await page.screenshot({ path: `results/screens/practice-${width}-${lang}-end.png` });
+    expect((await page.evaluate(crowding)).faults).toEqual([]);
     await lab.command("practice-more").click();
     await expect(page).toHaveURL(/#practice\/[0-9a-f]+/);
     await expect(options(page).first()).toBeEnabled();
