@@ -15,7 +15,7 @@ async function answer(lab: Lab): Promise<void> {
   await expect(feedback(lab.page)).toContainText(/\w/);
 }
 
-for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 844, "en"], [1920, 1080, "en"], [667, 375, "de"], [844, 390, "en"]] as const)
+for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 844, "en"], [1920, 1080, "en"], [320, 700, "de"], [667, 375, "de"], [844, 390, "en"]] as const)
   test(`a round fits and ends with what went wrong: ${width}x${height}, ${lang}`, daily(width === 1366 || (width === 390 && lang === "de")), async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize({ width, height });
