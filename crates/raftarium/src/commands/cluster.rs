@@ -13,6 +13,7 @@ use crate::nodes::data_directory::is_used;
 use crate::nodes::removed::removed_nodes;
 use crate::output::stderr_queue;
 use crate::output::terminal::{BOLD, DIM, note, say};
+use crate::recording::save::quoted;
 use std::fs::{self, File, TryLockError};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -219,7 +220,7 @@ fn print_overview(config: &Config, path: &Path, is_new: bool, removed: &[u32], s
     let file = if path == Path::new(ClusterFile::DEFAULT_PATH) {
         String::new()
     } else {
-        format!(" -c {}", path.display())
+        format!(" -c {}", quoted(path))
     };
-    say!("{DIM}Try: raftarium shell{file} set x 5. Ctrl-C stops the cluster.{DIM:#}");
+    say!("{DIM}Try `raftarium shell{file} set x 5` in another terminal. Ctrl-C stops the cluster.{DIM:#}");
 }

@@ -38,6 +38,14 @@ fn interrupt_stops_the_cluster_without_an_election() {
 }
 
 #[test]
+fn suggested_command_quotes_a_path_with_a_space() {
+    let cluster = Cluster::configured("up my data", 1, "");
+    let printed = run_cluster_up_until(&cluster, |so_far| so_far.contains("set x 5"));
+    let command = format!("shell -c '{}/cluster.toml' set", cluster.directory.display());
+    assert!(printed.contains(&command), "{printed}");
+}
+
+#[test]
 fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     let mut cluster = Cluster::start("up-replaced", 3);
     cluster.kill(3);
