@@ -11,9 +11,9 @@ use crate::live::{LiveCluster, Server};
 use crate::nodes::config::Config;
 use crate::nodes::data_directory::is_used;
 use crate::nodes::removed::removed_nodes;
+use crate::output::quote;
 use crate::output::stderr_queue;
 use crate::output::terminal::{BOLD, DIM, note, say};
-use crate::recording::save::quoted;
 use std::fs::{self, File, TryLockError};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -220,7 +220,7 @@ fn print_overview(config: &Config, path: &Path, is_new: bool, removed: &[u32], s
     let file = if path == Path::new(ClusterFile::DEFAULT_PATH) {
         String::new()
     } else {
-        format!(" -c {}", quoted(path))
+        format!(" -c {}", quote::path(path))
     };
     say!("{DIM}Try `raftarium shell{file} set x 5` in another terminal. Ctrl-C stops the cluster.{DIM:#}");
 }

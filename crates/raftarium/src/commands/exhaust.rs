@@ -8,8 +8,8 @@ use crate::interrupt::Stop;
 use crate::output::file::Destination;
 use crate::output::format::{group_digits, invariant_title, pluralize};
 use crate::output::progress::Progress;
+use crate::output::quote;
 use crate::output::terminal::{self, BAD, DIM, GOOD, WARN, say};
-use crate::recording::save::quoted;
 use crate::{CommonOptions, Outcome};
 use raft_sim::Rules;
 use raft_sim::exhaustive::{Broken, Explorer, Report, Scope, Trace};
@@ -150,7 +150,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
     } else {
         print(&report, seconds, stop);
         if let (Some(_), Some(Destination::File(file)), None) = (&report.violation, &destination, &error) {
-            say!("Replay it with: raftarium replay {}", quoted(file));
+            say!("Replay it with: raftarium replay {}", quote::path(file));
         }
     }
     let outcome = match (&report.violation, report.complete, stop.is_set()) {

@@ -8,8 +8,8 @@ use crate::arguments::values::number;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::client::{Client, check, has_same_leader, refusal};
+use crate::output::quote;
 use crate::output::terminal::{self, BOLD, note, say};
-use crate::recording::save::quoted;
 use crate::{CommonOptions, Outcome, interruptible};
 use serde_json::{Value, json as object};
 use std::ffi::OsString;
@@ -155,7 +155,7 @@ fn check_is_running(node: u32, address: &str, config: &Path) -> Result<(), Error
         if started.elapsed() > NODE_START_TIMEOUT {
             return Err(Error::Node(format!(
                 "node {node} does not run at {address}. Start it first: raftarium node -c {} -n {node}",
-                quoted(config)
+                quote::path(config)
             )));
         }
         std::thread::sleep(Duration::from_millis(100));

@@ -6,8 +6,8 @@ use crate::error::Error;
 use crate::nodes::backup_file::{self, format_key_count};
 use crate::nodes::config::Config;
 use crate::nodes::data_directory::{delete_unused_lock, is_restoring, is_used};
+use crate::output::quote;
 use crate::output::terminal::{note, say};
-use crate::recording::save::quoted;
 use raft_node::kv::backup::{Restore, RestoreError};
 use raft_node::storage::Segments;
 use raft_node::{NodeId, Options};
@@ -136,7 +136,7 @@ fn check_one_machine(config: &Config, args: &Args) -> Result<(), Error> {
     if hosts.collect::<BTreeSet<_>>().len() < 2 {
         return Ok(());
     }
-    let (path, file) = (quoted(&args.cluster.path), quoted(&args.file));
+    let (path, file) = (quote::path(&args.cluster.path), quote::path(&args.file));
     Err(Error::Usage(format!(
         "the nodes in {path} are on several machines. Copy the backup to each machine, and run `raftarium restore {file} -c {path} --node N` \
          there with the number of its node, before you start any node"

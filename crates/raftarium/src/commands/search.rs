@@ -9,8 +9,9 @@ use crate::interrupt::Stop;
 use crate::output::file::Destination;
 use crate::output::format::{pluralize, seconds};
 use crate::output::progress::Progress;
+use crate::output::quote;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
-use crate::recording::save::{RunDirectory, SavedRun, quoted};
+use crate::recording::save::{RunDirectory, SavedRun};
 use crate::{CommonOptions, Outcome};
 use raft_sim::goal::Goal;
 use raft_sim::search::{Found, SearchProgress};
@@ -143,7 +144,7 @@ impl Document {
         say!("  commit   {}", crate::COMMIT);
         saved.print();
         if let Some(file) = &saved.file {
-            say!("  shrink   raftarium shrink {} --goal {goal}", quoted(file));
+            say!("  shrink   raftarium shrink {} --goal {goal}", quote::path(file));
         }
         say!("Searched {effort}.");
     }

@@ -3,8 +3,8 @@
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::Config;
+use crate::output::quote;
 use crate::output::terminal::note;
-use crate::recording::save::quoted;
 use std::collections::BTreeMap;
 use std::net::TcpStream;
 use std::path::PathBuf;
@@ -126,7 +126,7 @@ impl Processes {
                 }
                 Ok(Some(status)) => format!(
                     "node {node} has ended ({status}). Start it again with: raftarium node -c {} -n {node}",
-                    quoted(&self.0.config)
+                    quote::path(&self.0.config)
                 ),
                 Ok(None) | Err(_) => return,
             },

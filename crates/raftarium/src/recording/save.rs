@@ -4,12 +4,12 @@ use crate::CommonOptions;
 use crate::error::{Error, reason};
 use crate::interrupt::Stop;
 use crate::output::file::{self, Destination};
-use crate::output::platform;
 use crate::output::terminal::{DIM, WARN, say};
+use crate::output::{platform, quote};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Recording};
 use serde::Serialize;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// A saved run, with a link and a command to replay it.
 #[derive(Clone, Debug, Serialize)]
@@ -114,7 +114,7 @@ impl SavedRun {
         Self {
             replay: file
                 .as_ref()
-                .map(|file| format!("raftarium replay {}", quoted(file))),
+                .map(|file| format!("raftarium replay {}", quote::path(file))),
             file,
             link: link.with_page(&common.page).ok(),
             error,
@@ -128,44 +128,15 @@ impl SavedRun {
         if let (Some(file), Some(replay)) = (&self.file, &self.replay) {
             say!("  file     {}", file.display());
             say!("  replay   {replay}");
-            say!("  watch    raftarium open {}", quoted(file));
+            say!("  watch    raftarium open {}", quote::path(file));
         }
         match (&self.link, &self.file) {
             (Some(link), _) => say!("  link     {DIM}{link}{DIM:#}"),
             (None, Some(file)) => say!(
                 "  link     {WARN}the run is too long for a link{WARN:#}: drop the file on the page, or shorten it with raftarium shrink {}",
-                quoted(file)
+                quote::path(file)
             ),
             (None, None) => say!("  link     {WARN}the run is too long for a link{WARN:#}"),
         }
-    }
-}
-
-/// Quotes a path for a shell.
-pub(crate) fn quoted(path: &Path) -> String {
-    let text = path.display().to_string();
-    let plain = |character: char| character.is_ascii_alphanumeric() || "/._-+=:@%".contains(character);
-    // A leading dash would look like a flag.
-    let text = if text.starts_with('-') {
-        format!("./{text}")
-    } else {
-        text
-    };
-    if text.chars().all(plain) {
-        text
-    } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn printed_path_can_be_pasted_into_a_shell() {
-        assert_eq!(quoted(Path::new("/tmp/a-b.json")), "/tmp/a-b.json");
-        assert_eq!(quoted(Path::new("my runs/it's.json")), r"'my runs/it'\''s.json'");
-        assert_eq!(quoted(Path::new("-x.json")), "./-x.json");
     }
 }

@@ -2,6 +2,7 @@
 
 use super::course::Course;
 use super::names::Names;
+use crate::output::quote;
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_check::{Finding, Report, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,12 +18,9 @@ const SHORT_EXAMS: &str =
 /// The file of each exam's trace.
 pub(super) type Traces = BTreeMap<String, String>;
 
+/// A control character would act on the terminal.
 pub(super) fn quoted(word: &str) -> String {
-    let is_plain = |character: char| character.is_alphanumeric() || "-_./=:,+@".contains(character);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', "'\\''").replace(char::is_control, "?"))
+    quote::word(word).replace(char::is_control, "?")
 }
 
 /// With a `course`, the report uses its parts.
