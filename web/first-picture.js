@@ -23,7 +23,7 @@
   // `Areas::new`: the log board is beside the network, or below it.
   /** @type {(width: number, height: number) => [number, number]} */
   const networkSize = (width, height) =>
-    width >= 460 && width >= height * 1.3
+    width >= (height + 4 < 340 ? 440 : 460) && width >= height * 1.3
       ? [width * 0.48, height]
       : [width, height - Math.min(Math.max(195, height * 0.38), height * 0.5)];
 

@@ -4,7 +4,7 @@ import { daily, expect, test } from "./lab.ts";
 import { seeded } from "./seeded.ts";
 
 const PROGRAM = /raftarium-web-\w+_bg\.wasm$/;
-const KNOWN = [[390, 844], [1366, 650], [1920, 1080], [844, 390], [1024, 487], [320, 560], [768, 1024], [2560, 1440]];
+const KNOWN = [[390, 844], [1366, 650], [1920, 1080], [844, 390], [1024, 487], [320, 560], [768, 1024], [2560, 1440], [640, 360]];
 
 /** Holds the program back until the returned function is called. */
 async function holdProgram(page: Page): Promise<() => void> {

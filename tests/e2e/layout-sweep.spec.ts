@@ -6,8 +6,8 @@ import { opening, places } from "./places.ts";
 import { seeded } from "./seeded.ts";
 
 /** Sizes at which faults were found, and the corners of the range. */
-const KNOWN = [[390, 844], [1920, 1080], [800, 600], [1024, 487], [844, 390], [1093, 520], [1366, 650], [1280, 720], [320, 560], [2560, 1440], [320, 1440], [2560, 360], [320, 360], [375, 667], [667, 375]];
-const CASES = 48;
+const KNOWN = [[390, 844], [1920, 1080], [800, 600], [1024, 487], [844, 390], [1093, 520], [1366, 650], [1280, 720], [320, 560], [2560, 1440], [320, 1440], [2560, 360], [320, 360], [375, 667], [667, 375], [640, 360]];
+const CASES = 49;
 
 for (let number = 0; number < CASES; number++) {
   const random = seeded(number);

@@ -6,6 +6,8 @@ use crate::ui::geometry::{Rect, Size};
 
 /// The board is next to the network if the free area is at least this wide, and this much wider than high.
 const SIDE_BY_SIDE_MIN: (f64, f64) = (460.0, 1.3);
+/// On a lower stage the board does not fit below the network, so this width is enough: a small phone, held sideways.
+const LOW_STAGE: Size = Size::new(440.0, 340.0);
 /// Free space between the board and its neighbours.
 const MARGIN: f64 = 10.0;
 
@@ -81,7 +83,8 @@ impl Areas {
                 has_switch,
             };
         }
-        if size.width >= SIDE_BY_SIDE_MIN.0 && size.width >= free.height() * SIDE_BY_SIDE_MIN.1 {
+        let is_low = size.width >= LOW_STAGE.width && size.height < LOW_STAGE.height;
+        if (is_low || size.width >= SIDE_BY_SIDE_MIN.0) && size.width >= free.height() * SIDE_BY_SIDE_MIN.1 {
             let (split, edge) = (size.width * 0.48, (size.width * 0.025).max(MARGIN));
             return Self {
                 network: Rect { right: split, ..free },
