@@ -1,28 +1,24 @@
 //! Current language and translated texts. Every text of the page is a [`Text`] or comes from `say!`.
 //!
-//! The language is a global variable, because texts are needed everywhere. Recordings do not depend on it.
+//! The language is a variable of the thread, because texts are needed everywhere. The page has one thread, and each test
+//! has its own. Recordings do not depend on the language.
 
 pub use raft_sim::story::Language;
+use std::cell::Cell;
 use std::fmt;
 use std::ops::Deref;
-use std::sync::atomic::{AtomicU8, Ordering};
 
-static CURRENT_LANGUAGE: AtomicU8 = AtomicU8::new(0);
-
-pub fn language() -> Language {
-    match CURRENT_LANGUAGE.load(Ordering::Relaxed) {
-        0 => Language::English,
-        _ => Language::German,
-    }
+thread_local! {
+    static CURRENT_LANGUAGE: Cell<Language> = const { Cell::new(Language::English) };
 }
 
-/// Changes the current language.
+pub fn language() -> Language {
+    CURRENT_LANGUAGE.get()
+}
+
+/// Changes the language of this thread.
 pub fn set_language(language: Language) {
-    let number = match language {
-        Language::English => 0,
-        Language::German => 1,
-    };
-    CURRENT_LANGUAGE.store(number, Ordering::Relaxed);
+    CURRENT_LANGUAGE.set(language);
 }
 
 /// A text in English and German.
