@@ -18,7 +18,7 @@ Examples:
   Keep a run as a Rust test:
     raftarium export run.json --as test --out tests/exported/my_run.rs
   Turn a link back into a file:
-    raftarium export 'http://127.0.0.1:8080/#run=...' --as json --out run.json";
+    raftarium export \"http://127.0.0.1:8080/#run=...\" --as json --out run.json";
 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]

@@ -32,7 +32,7 @@ Examples:
   Test two rules, and save the smallest run that catches each:
     raftarium mutants vote_checks_log vote_is_persisted --keep counterexamples/
   Rewrite a rule of figure 2, and search for a short run in which that does harm:
-    raftarium mutants --rule 'win=2 * votes >= nodes'
+    raftarium mutants --rule \"win=2 * votes >= nodes\"
 
 A rule is caught if a run without it violates an invariant. Each rule is caught several times, and the table shows the medians.
 

@@ -3,11 +3,35 @@
 use std::path::Path;
 
 pub(crate) fn word(word: &str) -> String {
-    let is_plain = |character: char| character.is_alphanumeric() || "-_./=:,+@%".contains(character);
-    if !word.is_empty() && word.chars().all(is_plain) {
+    if cfg!(windows) {
+        for_windows(word)
+    } else {
+        for_unix(word)
+    }
+}
+
+fn is_plain(word: &str, punctuation: &str) -> bool {
+    let is_allowed = |character: char| character.is_alphanumeric() || punctuation.contains(character);
+    !word.is_empty() && word.chars().all(is_allowed)
+}
+
+fn for_unix(word: &str) -> String {
+    if is_plain(word, "-_./=:,+@%") {
         return word.to_owned();
     }
     format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+/// cmd.exe knows only double quotes. The program that it starts takes backslashes literally, except before a quote.
+fn for_windows(word: &str) -> String {
+    if is_plain(word, r"-_./:+\") {
+        return word.to_owned();
+    }
+    let parts = word.split('"').map(|part| {
+        let last_backslashes = &part[part.trim_end_matches('\\').len()..];
+        format!("{part}{last_backslashes}")
+    });
+    format!("\"{}\"", Vec::from_iter(parts).join("\"\""))
 }
 
 pub(crate) fn path(path: &Path) -> String {
@@ -26,6 +50,19 @@ mod tests {
         assert_eq!(path(Path::new("/tmp/a-b.json")), "/tmp/a-b.json");
         assert_eq!(path(Path::new("my runs/it's.json")), r"'my runs/it'\''s.json'");
         assert_eq!(path(Path::new("-x.json")), "./-x.json");
+    }
+
+    #[test]
+    fn windows_gets_double_quotes() {
+        for (word, quoted) in [
+            (r"C:\runs\a.json", r"C:\runs\a.json"),
+            (r"my runs\it's.json", r#""my runs\it's.json""#),
+            (r"my runs\", r#""my runs\\""#),
+            (r#"say "a&b""#, r#""say ""a&b""""#),
+            ("", r#""""#),
+        ] {
+            assert_eq!(for_windows(word), quoted);
+        }
     }
 
     #[test]
