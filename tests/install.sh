@@ -10,7 +10,7 @@ if [ $# -ne 0 ] && ! { [ $# -eq 2 ] && [ "$1" = --quick ] && [ -f "$2" ]; }; the
     exit 2
 fi
 
-repository=$(git rev-parse --show-toplevel)
+repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 work=$(mktemp -d)
 server=
 trap '[ -z "$server" ] || kill "$server"; rm -rf "$work"' EXIT

@@ -45,8 +45,8 @@ fn store_commit() {
 }
 
 fn git(arguments: &[&str]) -> Option<String> {
-    // An unpacked package may lie inside somebody else's repository.
-    if Path::new("Cargo.toml.orig").exists() {
+    // An unpacked package or ZIP file may lie inside somebody else's repository.
+    if Path::new("Cargo.toml.orig").exists() || !Path::new("../../.git").exists() {
         return None;
     }
     let output = Command::new("git").args(arguments).output().ok()?;

@@ -102,8 +102,10 @@ mod tests {
             .output()
             .unwrap();
         let tree = String::from_utf8(tree.stdout).unwrap();
-        // A crate of the workspace is listed as `name version (directory)`.
-        let directories = tree.lines().filter_map(|line| line.split(['(', ')']).nth(1));
+        // A crate of the workspace is listed as `name version (directory)`. The directory may have parentheses, too.
+        let directories = tree
+            .lines()
+            .filter_map(|line| line.split_once('(')?.1.strip_suffix(')'));
         let ours = directories.filter_map(|directory| Path::new(directory).canonicalize().ok());
         let mut ours: Vec<_> = ours.collect();
         ours.sort();
