@@ -22,7 +22,7 @@ fn play_and_describe(numbers: std::ops::Range<u64>) {
 
 #[test]
 fn random_rules_never_make_a_node_panic() {
-    play_and_describe(0..600);
+    play_and_describe(0..sweep::cases(600));
 }
 
 #[test]

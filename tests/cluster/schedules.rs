@@ -36,7 +36,7 @@ fn steps(nodes: u32) -> impl Strategy<Value = Vec<(u64, Action)>> {
 /// Every test run has the same cases, because the seed is fixed. So failed cases need not be stored on disk.
 fn runner(cases: u32) -> TestRunner {
     let config = Config {
-        cases,
+        cases: sweep::cases(cases),
         failure_persistence: None,
         ..Config::default()
     };

@@ -39,7 +39,7 @@ fn decoders_never_panic_on_stored_inputs_and_their_variants() {
             println!("{}", file.display());
             feed(&input);
             // Truncated inputs, and inputs with one wrong byte.
-            for offset in (0..input.len()).step_by(1 + input.len() / 64) {
+            for offset in sweep::sample((0..input.len()).step_by(1 + input.len() / 64)) {
                 feed(&input[..offset]);
                 let mut wrong = input.clone();
                 wrong[offset] = wrong[offset].wrapping_add(1);

@@ -41,9 +41,9 @@ fn value(recording: &Recording) -> Value {
 #[test]
 fn schema_accepts_random_recordings() {
     let schema = Schema::read();
-    let fault_runs =
-        (0..10).map(|number| faults::FaultRun::run(number, Micros::from_millis(5_000)).recording());
-    for recording in (0..100).map(generate::recording).chain(fault_runs) {
+    let fault_runs = sweep::sample(0..10)
+        .map(|number| faults::FaultRun::run(number, Micros::from_millis(5_000)).recording());
+    for recording in sweep::sample(0..100).map(generate::recording).chain(fault_runs) {
         schema.check(&value(&recording)).unwrap();
     }
     // A recording in which all rules are switched off.

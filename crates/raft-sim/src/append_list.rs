@@ -257,6 +257,7 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(sweep::cases(256)))]
         #[test]
         fn append_list_behaves_like_a_vec(changes in proptest::collection::vec((any::<bool>(), any::<bool>(), 0..20_000_u64), 0..12)) {
             let (mut tape, mut list) = (AppendList::default(), Vec::new());

@@ -5,7 +5,6 @@
 use raft_sim::generate::{KEPT, reference_recording};
 use raft_sim::{Action, NodeId, Observed};
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 const FINGERPRINTS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fingerprints.txt");
 
@@ -13,23 +12,21 @@ const FINGERPRINTS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fing
 /// --test replay`.
 #[test]
 fn generated_runs_have_the_stored_fingerprints() {
-    let mut found = String::new();
-    for number in 0..KEPT {
-        let _ = writeln!(found, "{number} {}", reference_recording(number).fingerprint);
-    }
+    let line = |number| format!("{number} {}", reference_recording(number).fingerprint);
     if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(FINGERPRINTS_PATH, &found).unwrap();
+        let lines = (0..KEPT).map(|number| line(number) + "\n");
+        std::fs::write(FINGERPRINTS_PATH, String::from_iter(lines)).unwrap();
     }
     let saved = std::fs::read_to_string(FINGERPRINTS_PATH).unwrap();
-    for (stored, found) in saved.lines().zip(found.lines()) {
-        assert_eq!(stored, found, "a run has changed its course");
+    for (number, stored) in sweep::sample((0..).zip(saved.lines())) {
+        assert_eq!(stored, line(number), "a run has changed its course");
     }
     assert_eq!(saved.lines().count() as u64, KEPT);
 }
 
 #[test]
 fn replay_of_recording_read_from_text_has_same_fingerprint() {
-    for number in 0..KEPT {
+    for number in sweep::sample(0..KEPT) {
         let recording = reference_recording(number);
         let read = raft_sim::Recording::from_json(&recording.to_json()).unwrap();
         assert_eq!(read, recording, "{number}");
@@ -45,7 +42,7 @@ fn replay_of_recording_read_from_text_has_same_fingerprint() {
 fn stored_recordings_cover_every_kind_of_action() {
     let mut seen: BTreeMap<String, u32> = BTreeMap::new();
     let mut mark = |what: String, times: u32| *seen.entry(what).or_default() += times;
-    for number in 100..KEPT {
+    for number in sweep::sample(100..KEPT) {
         let recording = reference_recording(number);
         let mut kinds: Vec<_> = recording
             .actions
@@ -79,9 +76,12 @@ fn stored_recordings_cover_every_kind_of_action() {
     for (what, times) in &seen {
         println!("{times:>4} {what}");
     }
-    let rare: Vec<_> = seen.iter().filter(|(_, times)| **times < 24).collect();
+    let rare: Vec<_> = seen
+        .iter()
+        .filter(|(_, times)| **times < sweep::cases(24))
+        .collect();
     assert!(rare.is_empty(), "{rare:?}");
-    assert!(seen.len() >= 36 + 5, "{}", seen.len());
+    assert!(seen.len() >= sweep::cases(36 + 5), "{}", seen.len());
 }
 
 fn kind_name(action: &Action) -> String {

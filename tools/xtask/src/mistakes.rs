@@ -127,6 +127,7 @@ impl CoreCopy {
         let copy = directory.join("crates/raftarium-core");
         sh().remove_path(&copy)?;
         copy_all(core, &copy)?;
+        copy_all(&root().join("tools/sweep"), &directory.join("tools/sweep"))?;
         let text = sh().read_file("Cargo.toml")?;
         let manifest_lines = text.lines().map(|line| {
             if line.starts_with("members") {
@@ -250,6 +251,7 @@ impl TestBinaries {
             .args(["--exact", &test.name])
             .current_dir(program.parent().unwrap_or(program))
             .env("RUST_BACKTRACE", "0")
+            .env("RAFTARIUM_CASES", "all")
             .stdout(file)
             .stderr(Stdio::null())
             .spawn()?;

@@ -354,7 +354,7 @@ fn preset_is_one_row() {
 
 #[test]
 fn caption_about_a_retry_ends_when_the_client_has_its_answer() {
-    for timeout in (20..70).step_by(3) {
+    for timeout in sweep::sample((20..70).step_by(3)) {
         let mut settings = settings();
         settings.client.retry_after = Some(Micros::from_millis(timeout));
         let mut visit = Visit::idle(settings);
@@ -420,7 +420,7 @@ fn is_true(says: &str, cluster: &raft_sim::Cluster) -> bool {
 #[test]
 fn captions_stay_true_through_random_faults_and_end_calm() {
     let mut findings = std::collections::BTreeSet::new();
-    for seed in 0..12_u64 {
+    for seed in sweep::sample(0..12_u64) {
         let mut state = seed;
         let mut below = |limit: u32| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);

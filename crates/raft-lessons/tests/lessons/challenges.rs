@@ -72,7 +72,7 @@ fn every_challenge_says_what_it_teaches_in_both_languages() {
 
 #[test]
 fn no_challenge_is_solved_without_moves() {
-    for challenge in challenges() {
+    for challenge in sweep::sample(challenges()) {
         let (mut referee, mut run) = Referee::open(challenge.clone()).expect("the challenge starts");
         let minute = run.cluster().now().plus(Micros::from_millis(60_000));
         assert_eq!(
@@ -127,7 +127,9 @@ fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
 #[test]
 fn challenge_to_leave_a_client_unanswered_needs_at_least_three_cuts() {
     assert_eq!(solved_by_cuts("silence", 1), None);
-    assert_eq!(solved_by_cuts("silence", 2), None);
+    if sweep::is_full() {
+        assert_eq!(solved_by_cuts("silence", 2), None);
+    }
     let found = solved_by_cuts("two-leaders", 1);
     assert!(found.is_some(), "the search itself works");
 }
@@ -206,7 +208,7 @@ fn challenge_texts_fit_on_two_lines() {
 /// forbidden.
 #[test]
 fn every_user_action_can_be_allowed_in_a_challenge() {
-    let recordings = (0..400).map(generate::varied_recording);
+    let recordings = sweep::sample(0..400).map(generate::varied_recording);
     for stamped in recordings.flat_map(|recording| recording.actions) {
         let is_check = matches!(stamped.action, Action::AwaitLife { .. });
         assert_eq!(

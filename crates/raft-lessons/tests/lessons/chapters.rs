@@ -40,7 +40,7 @@ fn tour_contains_every_chapter_file_in_order() {
 fn every_chapter_can_be_played_with_twenty_seeds() {
     let mut stuck = Vec::new();
     for (name, chapter) in chapters() {
-        for seed in (0..EXTRA_SEED_COUNT).chain([chapter.seed]) {
+        for seed in sweep::sample(0..EXTRA_SEED_COUNT).chain([chapter.seed]) {
             match autoplay::play(&chapter, seed) {
                 Ok(played) => {
                     assert_eq!(played.stops.len(), chapter.stops.len(), "{name}");

@@ -129,7 +129,7 @@ fn parsing_any_text_as_a_lesson_never_panics() {
         "\t", "#", ":", "0x", "1/0",
     ];
     let mut state = 7_u64;
-    for _ in 0..20_000 {
+    for _ in 0..sweep::cases(20_000) {
         let mut text = String::new();
         for _ in 0..12 {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);

@@ -144,7 +144,7 @@ fn expected_queue(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn event_queue_matches_the_pending_events_of_nodes_and_messages(number in 1_000..u64::MAX) {

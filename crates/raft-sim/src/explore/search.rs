@@ -274,7 +274,7 @@ mod tests {
 
     #[test]
     fn search_finds_the_same_events_as_a_replay_of_every_run() {
-        let (numbers, length) = (0..5, Micros::from_millis(4_000));
+        let (numbers, length) = (0..sweep::cases(5), Micros::from_millis(4_000));
         let mut found = 0;
         for goal in Goal::SITUATIONS {
             let mut search = Search::new(goal, numbers.clone(), length);
@@ -289,6 +289,6 @@ mod tests {
             assert_eq!(events, replayed(goal, numbers.clone(), length), "{goal}");
             found += events.len();
         }
-        assert!(found > 10, "{found} events say little");
+        assert!(found > sweep::cases(10), "{found} events say little");
     }
 }

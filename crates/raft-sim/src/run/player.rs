@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn player_and_replay_produce_the_same_run() {
-        for number in 0..12 {
+        for number in sweep::sample(0..12) {
             let recording = generate::recording(number);
             assert_eq!(Player::new(&recording).unwrap().agrees(), None);
             let player = played(&recording);

@@ -218,7 +218,7 @@ mod tests {
 
     #[test]
     fn unchanged_replay_gives_the_same_recording() {
-        for number in 0..30 {
+        for number in sweep::sample(0..30) {
             let recording = crate::explore::generate::recording(number);
             let mut replay = Replay::of(&recording, |_| {}).unwrap();
             assert!(replay.finish(u64::MAX));
@@ -228,7 +228,7 @@ mod tests {
 
     #[test]
     fn replay_with_changed_settings_gives_a_replayable_recording() {
-        for number in 0..30 {
+        for number in sweep::sample(0..30) {
             let mut recording = crate::explore::generate::recording(number);
             recording.actions.retain(|stamped| stamped.stamp.at.0 % 3 != 0);
             let mut replay = Replay::of(&recording, |settings| settings.disk.jitter = Micros::ZERO).unwrap();

@@ -250,7 +250,7 @@ mod tests {
 
     #[test]
     fn readable_json_is_read_back_as_the_same_recording() {
-        for number in 0..20 {
+        for number in sweep::sample(0..20) {
             let recording = crate::explore::generate::recording(number);
             let text = text(&recording);
             assert_eq!(Recording::from_json(&text).unwrap(), recording);

@@ -244,7 +244,7 @@ fn german_descriptions_are_translated() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 32, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(32), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn every_event_of_a_random_run_is_described(number in any::<u64>()) {
@@ -509,7 +509,7 @@ fn action_descriptions_do_not_mention_the_user() {
     assert_eq!(title_of(&stopped, Language::English), "A is stopped");
     assert_eq!(title_of(&stopped, Language::German), "A wird gestoppt");
     let personal = ["you", "your", "du", "dein", "dir"];
-    for seed in 0..200 {
+    for seed in sweep::sample(0..200) {
         for done in generate::recording(seed).actions {
             for language in [Language::English, Language::German] {
                 let text = title_of(&done.action, language);

@@ -18,7 +18,7 @@ fn cause<'a>(cluster: &'a Cluster, record: &Record) -> Option<&'a Record> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn every_event_except_user_actions_has_an_earlier_cause(number in 1_000..u64::MAX) {

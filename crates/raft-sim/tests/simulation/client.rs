@@ -96,7 +96,7 @@ fn is_committed(cluster: &Cluster, entry: LogId) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(256), failure_persistence: None, ..ProptestConfig::default() })]
 
     /// Runs in which a request was duplicated on its way to a node are skipped: without sessions, the client
     /// cannot notice the duplicate.

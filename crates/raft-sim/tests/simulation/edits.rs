@@ -119,7 +119,7 @@ fn assert_harm_is_real(finding: &Finding) {
 }
 
 fn assert_verdicts(edits: &[Edit], is_unsafe: Option<bool>, seed: u64, budget: u64) {
-    for edit in edits {
+    for edit in sweep::sample(edits) {
         let search = search(*edit, seed, budget);
         assert_eq!(
             search.finding().map(|found| found.harm.is_unsafe()),
@@ -139,7 +139,7 @@ fn search_finds_a_short_run_for_each_unsafe_edit() {
 #[test]
 fn short_search_finds_stuck_edits_and_accuses_no_safe_one() {
     assert_verdicts(&STUCK, Some(false), 0, 150_000);
-    assert_verdicts(&SAFE, None, 0, 250_000);
+    assert_verdicts(&SAFE, None, 0, sweep::cases(250_000));
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn verdicts_are_the_same_with_other_seeds_and_twice_the_budget() {
 }
 
 fn assert_paper_texts_change_nothing(numbers: std::ops::Range<u64>) {
-    for number in numbers {
+    for number in sweep::sample(numbers) {
         let mut run = FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), |_| {}).unwrap();
         while !run.advance(u64::MAX) {}
         let mut recording = run.recording();

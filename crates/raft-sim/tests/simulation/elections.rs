@@ -9,7 +9,9 @@ use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 /// must not violate safety.
 #[test]
 fn safety_holds_if_any_node_may_start_an_election() {
-    for number in (0..60).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 20) {
+    for number in
+        sweep::sample((0..60).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 20))
+    {
         let profile = FaultProfile::swarm(number);
         let mut run = FaultRun::begin(number, FaultRun::LENGTH, profile, |settings| {
             settings.rules.only_voters_campaign = false;

@@ -16,7 +16,7 @@ fn swarm(number: u64, change: impl FnOnce(&mut Settings)) -> FaultRun {
 
 #[test]
 fn cluster_keeps_all_invariants_and_recovers_from_faults() {
-    for number in 0..20 {
+    for number in sweep::sample(0..20) {
         let run = FaultRun::run(number, MINUTE);
         assert_eq!(run.failures(), [], "storm {number}");
         assert_eq!(run.outcome(), FaultRunOutcome::Held, "storm {number}");
@@ -28,19 +28,23 @@ fn cluster_keeps_all_invariants_and_recovers_from_faults() {
 #[test]
 fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
     let mut tally = FaultRunSummary::default();
-    for number in (0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100) {
+    for number in
+        sweep::sample((0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100))
+    {
         let run = swarm(number, |_| {});
         assert_eq!(run.failures(), [], "storm {number}");
         tally.count(&run);
     }
     let missed: Vec<_> = tally.missed().map(CoverageMark::name).collect();
-    assert_eq!(missed, [""; 0]);
-    assert_eq!(tally.outcome(), FaultRunOutcome::Held);
+    if sweep::is_full() {
+        assert_eq!(missed, [""; 0]);
+        assert_eq!(tally.outcome(), FaultRunOutcome::Held);
+    }
 }
 
 #[test]
 fn fault_run_is_deterministic_and_its_replay_has_same_fingerprint() {
-    for number in 0..8 {
+    for number in sweep::sample(0..8) {
         let run = swarm(number, |_| {});
         let fingerprint = run.cluster().fingerprint();
         assert_eq!(swarm(number, |_| {}).cluster().fingerprint(), fingerprint);

@@ -25,7 +25,7 @@ fn seen(number: u64, change: impl FnOnce(&mut Settings)) -> History {
 #[test]
 fn fault_runs_are_linearizable() {
     let mut requests = 0;
-    for number in 0..60 {
+    for number in sweep::sample(0..60) {
         // Without sessions, a retried command may be applied twice.
         let history = seen(number, |settings| settings.client.sessions = true);
         requests += history.len();
@@ -35,12 +35,15 @@ fn fault_runs_are_linearizable() {
             "storm {number}"
         );
     }
-    assert!(requests > 2_000, "only {requests} requests say little");
+    assert!(
+        requests > sweep::cases(2_000),
+        "only {requests} requests say little"
+    );
 }
 
 #[test]
 fn generated_runs_are_linearizable() {
-    for number in 0..20 {
+    for number in sweep::sample(0..20) {
         let run = generate::run(number);
         let mut history = History::default();
         run.cluster()

@@ -6,7 +6,7 @@ use raft_sim::{EventId, Recording};
 
 fn cases(cases: u32) -> ProptestConfig {
     ProptestConfig {
-        cases,
+        cases: sweep::cases(cases),
         failure_persistence: None,
         ..ProptestConfig::default()
     }

@@ -24,7 +24,7 @@ fn with_a_slow_disk(seed: u64) -> Cluster {
 /// less than the 30 ms that a new one takes.
 #[test]
 fn crash_after_a_pause_discards_waiting_writes() {
-    for seed in 0..200 {
+    for seed in sweep::sample(0..200) {
         let start = with_a_slow_disk(seed);
         for step in 0..40 {
             let mut cluster = start.clone();

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use raft_sim::{Action, EventKind, Instant, LossReason, NodeId, Recording};
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn generated_runs_violate_no_invariant(number in 1_000..u64::MAX) {
@@ -104,7 +104,7 @@ proptest! {
 #[test]
 fn generated_runs_contain_enough_faults() {
     let mut marks = std::collections::BTreeMap::<&str, u32>::new();
-    for number in 0..100 {
+    for number in sweep::sample(0..100) {
         let run = raft_sim::generate::run(number);
         let timeline = run.timeline();
         let journal = run.cluster().journal();
@@ -161,6 +161,9 @@ fn generated_runs_contain_enough_faults() {
             *marks.entry(mark).or_default() += u32::from(seen);
         }
     }
-    println!("of 100 runs: {marks:?}");
-    assert!(marks.values().all(|count| *count >= 5), "too seldom: {marks:?}");
+    println!("{marks:?}");
+    assert!(marks["a leader"] > 0);
+    if sweep::is_full() {
+        assert!(marks.values().all(|count| *count >= 5), "too seldom: {marks:?}");
+    }
 }

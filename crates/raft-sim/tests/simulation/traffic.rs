@@ -309,7 +309,7 @@ fn faults_neither_repeat_nor_lose_a_confirmed_write() {
     let mut bare = Settings::plain();
     bare.client.retry_after = None;
     for (settings, seeds) in [(usual(), 0..24), (Settings::default(), 24..32), (bare, 32..40)] {
-        for seed in seeds {
+        for seed in sweep::sample(seeds) {
             let mut run = run_with_faults(settings.clone(), seed);
             assert_all_nodes_store_the_last_write(&mut run);
             assert_eq!(run.cluster().violations().next(), None, "seed {seed}");

@@ -42,7 +42,7 @@ fn steps(pieces: &[Chunk]) -> Vec<u8> {
 
 #[test]
 fn replay_from_any_part_of_a_tape_ends_in_the_nodes_current_state() {
-    for seed in SEEDS {
+    for seed in sweep::sample(SEEDS) {
         let mut cluster = Cluster::start(seed, LARGE_TAPE_BYTES);
         cluster.run(70);
         let mut committed = 0;

@@ -40,7 +40,7 @@ fn decoding_truncated_bytes_or_flipped_bits_never_panics() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(2_000), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn decoding_random_bytes_never_panics(bytes in proptest::collection::vec(any::<u8>(), 0..300)) {

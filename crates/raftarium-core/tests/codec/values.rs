@@ -160,7 +160,7 @@ macro_rules! check {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(500), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn envelope_is_the_same_after_encoding_and_decoding(envelope in envelope()) {

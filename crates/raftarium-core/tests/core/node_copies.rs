@@ -325,7 +325,7 @@ impl Run {
 #[test]
 fn copied_nodes_produce_the_same_outputs_in_random_schedules() {
     let config = ProptestConfig {
-        cases: 200,
+        cases: sweep::cases(200),
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -366,7 +366,9 @@ fn copied_nodes_produce_the_same_outputs_in_random_schedules() {
         total.joint,
         total.commands,
     ];
-    assert!(situations.iter().all(|copies| *copies > 10), "{total:?}");
+    if sweep::is_full() {
+        assert!(situations.iter().all(|copies| *copies > 10), "{total:?}");
+    }
 }
 
 /// Returns a cluster whose leader N1 has loaded entries for N3, but not sent them yet. Also returns a
@@ -485,7 +487,7 @@ fn busy_nodes() -> Vec<(&'static str, Node)> {
 fn truncated_node_state_is_refused() {
     for (name, node) in busy_nodes() {
         let bytes = serialize_node(&node);
-        for length in 0..bytes.len() {
+        for length in sweep::sample(0..bytes.len()) {
             assert!(
                 deserialize_node(&bytes[..length]).is_err(),
                 "{name} with {length} bytes"
@@ -504,7 +506,7 @@ fn decoding_damaged_node_state_never_panics() {
     let (mut refused, mut used) = (0, 0);
     for (_, node) in busy_nodes() {
         let bytes = serialize_node(&node);
-        for position in 0..bytes.len() {
+        for position in sweep::sample(0..bytes.len()) {
             let flipped = bytes[position] ^ (1 << (position % 8));
             for byte in MSGPACK_MARKERS.into_iter().chain([flipped]) {
                 let mut damaged = bytes.clone();
@@ -519,7 +521,10 @@ fn decoding_damaged_node_state_never_panics() {
             }
         }
     }
-    assert!(refused > 1_000 && used > 100, "{refused} refused, {used} used");
+    assert!(
+        refused > sweep::cases(1_000) && used > sweep::cases(100),
+        "{refused} refused, {used} used"
+    );
 }
 
 #[test]

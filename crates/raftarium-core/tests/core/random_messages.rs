@@ -249,7 +249,7 @@ const SETTINGS: [fn(&mut Config); 3] = [
 #[test]
 fn random_messages_never_cause_panic_or_change_committed_entries() {
     let config = ProptestConfig {
-        cases: 1_500,
+        cases: sweep::cases(1_500),
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -280,7 +280,7 @@ fn random_messages_never_cause_panic_or_change_committed_entries() {
     });
     result.unwrap();
     assert!(
-        runs_with_commits.get() > 100,
+        runs_with_commits.get() > sweep::cases(100),
         "more runs should commit entries, or the test checks nothing: {runs_with_commits:?}"
     );
 }

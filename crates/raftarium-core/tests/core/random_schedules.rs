@@ -374,7 +374,7 @@ fn runner(cases: u32) -> TestRunner {
 fn random_schedules_break_no_invariant_and_every_cluster_recovers() {
     let total = RefCell::new(Coverage::default());
     let strategy = (3..=5_u32, 0..SETTINGS.len(), steps());
-    let result = runner(500).run(&strategy, |(nodes, settings, steps)| {
+    let result = runner(sweep::cases(500)).run(&strategy, |(nodes, settings, steps)| {
         let mut run = Run::of(nodes, SETTINGS[settings]);
         for step in steps {
             run.run(step).map_err(TestCaseError::fail)?;
@@ -385,14 +385,16 @@ fn random_schedules_break_no_invariant_and_every_cluster_recovers() {
     });
     result.unwrap();
     let total = total.into_inner();
-    assert!(total.elections > 800 && total.committed > 2_000, "{total:?}");
-    assert!(total.superseded > 20 && total.truncations > 50, "{total:?}");
-    assert!(
-        total.crashes_with_lost_writes > 400 && total.steps_with_two_leaders > 100,
-        "{total:?}"
-    );
-    assert!(total.forwarded > 40 && total.not_taken > 10, "{total:?}");
-    assert!(total.loads > 50, "{total:?}");
+    if sweep::is_full() {
+        assert!(total.elections > 800 && total.committed > 2_000, "{total:?}");
+        assert!(total.superseded > 20 && total.truncations > 50, "{total:?}");
+        assert!(
+            total.crashes_with_lost_writes > 400 && total.steps_with_two_leaders > 100,
+            "{total:?}"
+        );
+        assert!(total.forwarded > 40 && total.not_taken > 10, "{total:?}");
+        assert!(total.loads > 50, "{total:?}");
+    }
 }
 
 /// Runs up to 2,000 random schedules with a rule switched off, until one violates an invariant. Returns this

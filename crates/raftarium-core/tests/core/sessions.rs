@@ -289,7 +289,7 @@ fn requests() -> impl Strategy<Value = Vec<Vec<u8>>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(256), failure_persistence: None, ..ProptestConfig::default() })]
 
     /// Sessions are deterministic, and a snapshot contains their whole state.
     #[test]

@@ -45,7 +45,7 @@ fn count_uncommitted_bytes(cluster: &Cluster, node: NodeId) -> u64 {
 #[test]
 fn uncommitted_bytes_always_equal_size_of_uncommitted_commands() {
     let config = ProptestConfig {
-        cases: 300,
+        cases: sweep::cases(300),
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -101,7 +101,7 @@ fn uncommitted_bytes_always_equal_size_of_uncommitted_commands() {
     });
     result.unwrap();
     assert!(
-        throttled.get() > 60,
+        throttled.get() > sweep::cases(60),
         "the runs should reach the limit often: {throttled:?}"
     );
 }

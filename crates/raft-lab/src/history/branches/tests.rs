@@ -221,7 +221,7 @@ fn action_counts(lab: &Lab) -> BTreeMap<BranchId, usize> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(48), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn branch_is_lost_only_when_deleted_and_can_always_be_replayed(actions in actions()) {

@@ -343,7 +343,7 @@ fn leader_lasts_whenever_the_learner_switches_pre_vote_on() {
         .iter()
         .position(|stop| stop.name == "pre-vote")
         .unwrap();
-    for hesitation in (0..600).step_by(15) {
+    for hesitation in sweep::sample((0..600).step_by(15)) {
         let mut lab = lab();
         lab.begin_chapter(chapter.clone(), Some(number), stop);
         for _ in 0..hesitation {

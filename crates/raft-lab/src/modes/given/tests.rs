@@ -159,7 +159,7 @@ fn proof_tells_of_the_leader_that_comes_between() {
 
 #[test]
 fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
-    for millis in (5..400).step_by(15) {
+    for millis in sweep::sample((5..400).step_by(15)) {
         let mut lab = lab_with(TWO_ROUNDS);
         lab.change(|parts, modes| modes.given.prove(parts, Proof::Loss(NodeId(2), Index(1))));
         lab.advance_to(Instant(millis * 1_000));

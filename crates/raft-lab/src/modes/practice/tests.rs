@@ -52,8 +52,8 @@ fn answer(lab: &mut Lab, labels: &[String]) -> bool {
     round(lab).view().feedback.unwrap().is_right
 }
 
-/// Answers as the judge does, and returns the score of each simple strategy in percent.
-fn check_rounds(rounds: u64) -> Vec<(&'static str, usize)> {
+/// Answers as the judge does, and returns for each simple strategy how often it was right, and how often it answered.
+fn check_rounds(rounds: u64) -> Vec<(usize, usize)> {
     let mut scores = judge::STRATEGIES.map(|_| (0, 0));
     for seed in 0..rounds {
         let (mut lab, mut traps) = (lab_with(&format!("practice/{seed:x}"), ""), 0);
@@ -75,27 +75,34 @@ fn check_rounds(rounds: u64) -> Vec<(&'static str, usize)> {
         }
         assert!(traps >= 5, "seed {seed:x} has {traps} traps");
     }
-    let names = judge::STRATEGIES.iter().map(|(name, _)| *name);
-    let scores: Vec<_> = names
-        .zip(scores.map(|(hits, asked)| 100 * hits / asked))
-        .collect();
-    assert!(scores.iter().all(|(_, score)| *score <= 70), "{scores:?}");
-    scores
+    scores.to_vec()
+}
+
+fn assert_no_strategy_passes(scores: Vec<(usize, usize)>) {
+    for ((name, _), (hits, asked)) in judge::STRATEGIES.iter().zip(scores) {
+        assert!(100 * hits / asked <= 70, "{name}: {hits} of {asked}");
+    }
 }
 
 #[test]
 fn marks_agree_with_the_judge_and_no_simple_strategy_passes() {
-    check_rounds(25);
+    let scores = check_rounds(sweep::cases(25));
+    // In a few questions, a strategy can be lucky.
+    if sweep::is_full() {
+        assert_no_strategy_passes(scores);
+    }
 }
 
 #[test]
 #[ignore = "2,000 questions"]
 fn marks_of_two_thousand_questions_agree_with_the_judge() {
-    println!("{:?}", check_rounds(200));
+    assert_no_strategy_passes(check_rounds(200));
 }
 
 #[test]
 fn every_answer_is_explained_and_the_watched_run_bears_the_mark_out() {
+    // The numbers of refused and of accepted ones.
+    let mut appends = [0, 0];
     for (seed, language) in (0..4).zip([Language::English, Language::German].into_iter().cycle()) {
         set_language(language);
         let mut lab = lab_with(&format!("practice/{seed}"), "");
@@ -133,13 +140,22 @@ fn every_answer_is_explained_and_the_watched_run_bears_the_mark_out() {
                     Kind::Vote => own.vote == Some(delivery.from) && own.term == delivery.message.term,
                     Kind::Delete => !new.starts_with(old),
                     Kind::Commit => own.commit.0 >= question.right,
-                    _ => own.leader == Some(delivery.from) || question.right == 0,
+                    _ => {
+                        let previous = usize::try_from(delivery.number(Name::PrevLogIndex)).unwrap();
+                        let has_entries = new
+                            .get(previous..)
+                            .is_some_and(|rest| rest.starts_with(&delivery.terms()));
+                        has_entries && own.leader == Some(delivery.from) && own.term == delivery.message.term
+                    }
                 };
                 assert_eq!(
                     has_agreed,
-                    question.right != 0 || matches!(question.kind, Kind::Commit | Kind::Accept),
+                    question.right != 0 || question.kind == Kind::Commit,
                     "{seed}/{number}"
                 );
+                if question.kind == Kind::Accept {
+                    appends[usize::from(has_agreed)] += 1;
+                }
                 seen = true;
             }
             assert!(
@@ -149,6 +165,7 @@ fn every_answer_is_explained_and_the_watched_run_bears_the_mark_out() {
             lab.practise(Button::Next);
         }
     }
+    assert!(!appends.contains(&0), "{appends:?}");
 }
 
 #[test]

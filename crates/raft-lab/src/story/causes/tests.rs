@@ -6,8 +6,8 @@ use raft_sim::{Action, Cluster, Instant, Micros, Settings, generate};
 
 /// Returns clusters with many kinds of events: faults, elections, snapshots, membership changes.
 fn eventful() -> impl Iterator<Item = Cluster> {
-    let drawn = (0..12).map(|number| generate::run(number).cluster().clone());
-    let varied = (0..24).map(|number| generate::varied(number).cluster().clone());
+    let drawn = sweep::sample(0..12).map(|number| generate::run(number).cluster().clone());
+    let varied = sweep::sample(0..24).map(|number| generate::varied(number).cluster().clone());
     let fault_run = FaultRun::run(3, Micros::from_millis(20_000)).cluster().clone();
     drawn.chain(varied).chain([fault_run])
 }

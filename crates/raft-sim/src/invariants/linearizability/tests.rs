@@ -523,7 +523,7 @@ fn small() -> impl Strategy<Value = Vec<TimedOp>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 4_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(4_000), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn linearizability_search_agrees_with_brute_force(requests in small()) {

@@ -106,7 +106,7 @@ fn run_with_rule_off(number: u64) -> Run {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 12, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::cases(12), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn jumps_in_time_find_the_same_events_as_a_full_scan(number in 1_000..u64::MAX, parts in prop::collection::vec(0..1_000_u64, 3), all_rules in any::<bool>()) {

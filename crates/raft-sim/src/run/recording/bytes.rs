@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn packed_recording_is_the_same_after_unpacking() {
-        for number in 0..40 {
+        for number in sweep::sample(0..40) {
             let recording = generate::recording(number);
             let bytes = recording.to_bytes();
             assert_eq!(Recording::from_bytes(&bytes).unwrap(), recording, "{number}");

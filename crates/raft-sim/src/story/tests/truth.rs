@@ -280,7 +280,7 @@ fn event_reasons_are_true_in_stored_runs_with_disabled_rules() {
     ]
     .concat();
     assert!(runs.len() > 90, "{}", runs.len());
-    for (name, recording) in &runs {
+    for (name, recording) in sweep::sample(&runs) {
         play(&mut report, name, recording);
     }
     report.assert_true();
@@ -289,7 +289,7 @@ fn event_reasons_are_true_in_stored_runs_with_disabled_rules() {
 #[test]
 fn event_reasons_are_true_in_runs_with_random_faults() {
     let mut report = Report::default();
-    for number in 0..8 {
+    for number in sweep::sample(0..8) {
         let length = Micros::from_millis(4_000);
         let begun = FaultRun::begin(number, length, FaultProfile::swarm(number), |_| {});
         let mut run = begun.unwrap();

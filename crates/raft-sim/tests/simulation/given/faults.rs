@@ -94,7 +94,7 @@ pub(super) fn check_tables_of_fault_run(seed: u64) -> usize {
 
 #[test]
 fn logs_of_fault_runs_are_never_called_impossible() {
-    assert!((0..40).map(check_tables_of_fault_run).sum::<usize>() > 1_000);
+    assert!(sweep::sample(0..40).map(check_tables_of_fault_run).sum::<usize>() > sweep::cases(1_000));
 }
 
 #[test]

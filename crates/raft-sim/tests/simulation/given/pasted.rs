@@ -175,7 +175,7 @@ const LABEL: &str =
 const BODY: &str = "(: |:|\t| |,|)(-|1|1 1|1,2|1 2 3 4|)( stopped| term 4||)";
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(10_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(sweep::cases(10_000)) })]
 
     #[test]
     fn any_text_gives_a_sentence_or_a_table_that_survives_writing(

@@ -74,7 +74,7 @@ pub(super) fn check_largest(seed: u64) {
 
 #[test]
 fn proofs_hold_for_the_largest_tables() {
-    (0..4).for_each(check_largest);
+    sweep::sample(0..4).for_each(check_largest);
     // Every entry has its own term, so a leader steps back through a log one entry at a time.
     let row = |node: u64| {
         format!(

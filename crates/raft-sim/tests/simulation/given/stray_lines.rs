@@ -104,7 +104,7 @@ fn paste(rng: &mut Rng, table: &Table) -> (String, bool) {
 #[test]
 fn paste_gives_its_table_or_a_sentence() {
     let (mut read, mut plain, mut plain_read, mut misread) = (0, 0, 0, Vec::new());
-    for seed in 0..5_000 {
+    for seed in 0..sweep::cases(5_000) {
         let mut rng = Rng(seed);
         let nodes = 2 + rng.below(6);
         let table = rng.table(nodes, 8);
@@ -118,7 +118,7 @@ fn paste_gives_its_table_or_a_sentence() {
         plain += usize::from(!has_strays);
         plain_read += usize::from(!has_strays && result.is_ok());
     }
-    println!("{read} of 5000 were read, and {plain_read} of the {plain} without stray lines");
+    println!("{read} were read, and {plain_read} of the {plain} without stray lines");
     assert_eq!(misread, [""; 0]);
     assert!(plain_read * 10 >= plain * 9, "{plain_read} of {plain}");
 }

@@ -88,14 +88,16 @@ fn sweep(tables: u64) {
         coverage.snapshot_installed += has(|what| matches!(what, EventKind::Installed { .. }));
     }
     println!("{coverage:?}");
-    assert!(coverage.with_safe_entry.min(coverage.write_answered) > tables / 4);
-    assert!(coverage.misleading.min(coverage.snapshot_installed) > tables / 20);
-    assert!(coverage.crashes[2] + coverage.crashes[3] > tables / 50);
+    if ::sweep::is_full() {
+        assert!(coverage.with_safe_entry.min(coverage.write_answered) > tables / 4);
+        assert!(coverage.misleading.min(coverage.snapshot_installed) > tables / 20);
+        assert!(coverage.crashes[2] + coverage.crashes[3] > tables / 50);
+    }
 }
 
 #[test]
 fn answers_agree_with_brute_force_for_a_sample() {
-    sweep(150);
+    sweep(::sweep::cases(150));
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn crowns(lab: &Lab) -> usize {
 
 #[test]
 fn follower_behind_a_cut_link_is_refused_and_catches_up() {
-    for (moment, (a, b)) in (0..).zip(links().repeat(4)) {
+    for (moment, (a, b)) in sweep::sample((0..).zip(links().repeat(4))) {
         let mut visit = Visit::at(moment);
         let leader = visit.leader().unwrap();
         visit.act(|lab| lab.toggle_link(a, b));
@@ -115,7 +115,7 @@ fn follower_behind_a_cut_link_is_refused_and_catches_up() {
 
 #[test]
 fn follower_that_was_alone_returns_without_an_election() {
-    for moment in 0..40 {
+    for moment in sweep::sample(0..40) {
         let mut visit = Visit::at(moment);
         visit.act(|lab| lab.partition(&[NodeId(2 + u32::try_from(moment % 4).unwrap())], None));
         assert!(visit.watch(1_200) >= 8);
@@ -126,7 +126,7 @@ fn follower_that_was_alone_returns_without_an_election() {
 #[test]
 fn split_shows_two_leaders_and_then_the_struck_write() {
     let (mut crowned, mut struck) = (Vec::new(), Vec::new());
-    for moment in 0..40 {
+    for moment in sweep::sample(0..40) {
         let mut visit = Visit::at(moment);
         visit.act(|lab| assert!(Command::SplitNetwork.run(lab)));
         crowned.push(visit.watch_until(|lab| crowns(lab) == 2));
@@ -143,24 +143,35 @@ fn split_shows_two_leaders_and_then_the_struck_write() {
     crowned.sort_by(f64::total_cmp);
     struck.sort_by(f64::total_cmp);
     println!("second crown: {crowned:?}\nstruck write: {struck:?}");
-    assert!(crowned[39] <= 15.0 && struck[39] <= 10.0);
+    assert!(crowned[crowned.len() - 1] <= 15.0 && struck[struck.len() - 1] <= 10.0);
 }
 
 #[test]
 fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() {
-    for millis in (0..200).step_by(10) {
+    let (mut late_commits, mut stalls) = (0, 0);
+    for millis in (0..200).step_by(if sweep::is_full() { 10 } else { 60 }) {
         let mut visit = Visit::at(millis / 10);
         visit.act(|lab| assert!(Command::SplitNetwork.run(lab)));
         visit.watch(millis);
+        let leader_status = |lab: &Lab| Some(lab.cluster().node(lab.cluster().leader()?)?.status.clone());
+        let delayed = leader_status(&visit.lab).filter(|status| status.commit < status.last.index);
         visit.act(|lab| lab.act_all([Action::MendAll]));
         let end = visit.lab.now().plus(Micros::from_millis(400));
         let is_told = |lab: &Lab| lab.caption().says.contains("Writes have stopped");
         visit.watch_until(|lab| is_told(lab) || lab.now() >= end);
-        let cluster = visit.lab.cluster();
-        let leader = cluster.leader().and_then(|leader| cluster.node(leader));
-        let is_committed = leader.is_some_and(|leader| leader.status.commit == leader.status.last.index);
+        let status = leader_status(&visit.lab);
+        let is_committed = (status.as_ref()).is_some_and(|status| status.commit == status.last.index);
         assert!(!(is_told(&visit.lab) && is_committed), "{millis}");
+        let has_survived = delayed
+            .zip(status)
+            .is_some_and(|(then, now)| then.term == now.term && then.last.index <= now.commit);
+        late_commits += u32::from(has_survived);
+        stalls += u32::from(is_told(&visit.lab));
     }
+    assert!(
+        late_commits > 0 && (stalls > 0 || !sweep::is_full()),
+        "{late_commits} late commits, {stalls} stalls"
+    );
 }
 
 #[test]
@@ -178,7 +189,7 @@ fn follower_behind_a_cut_link_takes_over_once_if_nobody_writes() {
 #[test]
 fn stuck_or_restless_cluster_is_told_and_cured() {
     let mut verdicts = std::collections::BTreeMap::<String, u32>::new();
-    for seed in 0..50 {
+    for seed in sweep::sample(0..50) {
         let mut visit = Visit::at(seed % 10);
         let is_cut = |(number, _): &(u64, _)| mix(seed, *number) % 100 < 55;
         let cuts = (0..)
@@ -215,8 +226,10 @@ fn stuck_or_restless_cluster_is_told_and_cured() {
         assert!(visit.lab.caption().is_routine, "seed {seed}");
     }
     println!("verdicts: {verdicts:#?}");
-    for words in ["keeps changing, then works", "will not step down, then works"] {
-        assert!(verdicts.contains_key(words), "{words}");
+    if sweep::is_full() {
+        for words in ["keeps changing, then works", "will not step down, then works"] {
+            assert!(verdicts.contains_key(words), "{words}");
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use super::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of moments at which each action is tried.
-const START_TIMES_PER_ACTION: u64 = 12;
+const START_TIMES_PER_ACTION: usize = 12;
 
 fn actions() -> Vec<Action> {
     let stops = NODES.map(|node| Action::Stop { node });
@@ -92,11 +92,12 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
 fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
     let mut findings = Findings::default();
     let mut seed: u64 = 41;
-    for action in actions() {
-        for _ in 0..START_TIMES_PER_ACTION {
-            seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-            visit(&action, Instant(140_000 + (seed >> 33) % 520_000), &mut findings);
-        }
+    let cases = actions()
+        .into_iter()
+        .flat_map(|action| std::iter::repeat_n(action, START_TIMES_PER_ACTION));
+    for action in sweep::sample(cases) {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        visit(&action, Instant(140_000 + (seed >> 33) % 520_000), &mut findings);
     }
     let elections = &findings.elections;
     let slow = elections.iter().filter(|terms| **terms > 2).count();

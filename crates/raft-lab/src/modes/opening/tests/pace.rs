@@ -106,7 +106,7 @@ fn visitor_who_only_watches_can_read_each_sentence_while_its_messages_move() {
 
 #[test]
 fn candidate_appears_within_five_seconds_of_stopping_the_leader() {
-    let mut waits: Vec<f64> = (0..40)
+    let mut waits: Vec<f64> = sweep::sample(0..40)
         .map(|moment| {
             let mut lab = first_visit(Speed::AUTO);
             lab.change(|_, modes| modes.opening.end());
@@ -121,7 +121,7 @@ fn candidate_appears_within_five_seconds_of_stopping_the_leader() {
         .collect();
     waits.sort_by(f64::total_cmp);
     println!("{waits:?}");
-    assert!(waits[0] >= 2.0 && waits[39] <= 5.0);
+    assert!(waits[0] >= 2.0 && waits[waits.len() - 1] <= 5.0);
 }
 
 #[test]

@@ -193,7 +193,7 @@ fn visit(seed: u64) -> Vec<String> {
 
 #[test]
 fn whole_visits_go_as_a_person_expects() {
-    let visits = std::env::var("RAFTARIUM_VISITS").map_or(40, |count| count.parse().unwrap());
+    let visits = std::env::var("RAFTARIUM_VISITS").map_or(sweep::cases(40), |count| count.parse().unwrap());
     let mut seeds: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for seed in 0..visits {
         for finding in visit(seed) {
