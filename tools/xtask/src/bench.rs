@@ -11,7 +11,7 @@ use anyhow::{Context, Result, ensure};
 
 use crate::flags::Bench;
 use crate::shell::{cmd, sh, target};
-use crate::tools::system;
+use crate::tools::prerequisites::{Prerequisite, require};
 
 const BASELINE_FILE: &str = "tools/bench/instructions.txt";
 /// The measured workloads: single commands, and batches.
@@ -53,7 +53,7 @@ type Instructions = BTreeMap<String, u64>;
 
 /// Counts instructions with callgrind, because instruction counts vary much less than times.
 fn count(program: &Path, core: &str) -> Result<Instructions> {
-    system::programs(&[("valgrind", "valgrind")])?;
+    require(&[Prerequisite::Program("valgrind", "valgrind", "valgrind")])?;
     let counted = MEASURED_WORKLOADS.iter().map(|workload| {
         // `measure::measured` is called after the cluster has elected a leader.
         let output = cmd!("valgrind --tool=callgrind --callgrind-out-file=/dev/null --collect-atstart=no --toggle-collect=*measure*measured* {program} once {core} {workload}").output()?;

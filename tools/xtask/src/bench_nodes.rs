@@ -7,11 +7,11 @@ use anyhow::Result;
 
 use crate::flags::BenchNodes;
 use crate::shell::{cmd, sh, target};
-use crate::tools::system;
+use crate::tools::prerequisites::Prerequisite::{Program, Protoc};
+use crate::tools::prerequisites::{REDIS, require};
 
 pub(crate) fn run(flags: &BenchNodes) -> Result<()> {
-    system::protoc()?;
-    system::programs(&[("redis-server", "redis-server"), ("etcd", "etcd-server")])?;
+    require(&[Protoc, REDIS, Program("etcd", "etcd-server", "etcd")])?;
     let ours = target().join("node-bench");
     let data = sh().create_dir(match flags.sync_ms {
         // In memory, because `slow_disk.c` imitates the disks.

@@ -4,7 +4,7 @@
 use anyhow::{Result, ensure};
 
 use crate::shell::{cmd, root};
-use crate::tools::system;
+use crate::tools::prerequisites::{CPP, Prerequisite, require};
 use crate::visit::BrowserSession;
 
 /// The file name of the picture in `web` and in the published page.
@@ -14,7 +14,7 @@ const PICTURES_PATH: &str = "docs/pictures";
 
 pub(crate) fn run() -> Result<()> {
     let session = BrowserSession::of_published()?;
-    system::programs(&[("ffmpeg", "ffmpeg"), ("c++", "g++")])?;
+    require(&[Prerequisite::Program("ffmpeg", "ffmpeg", "ffmpeg"), CPP])?;
     cmd!("cargo build --package raftarium").run()?;
     let status = session.playwright("pictures").status()?;
     ensure!(status.success(), "some screenshots could not be taken");

@@ -4,6 +4,7 @@
 mod chrome;
 mod download;
 pub(crate) mod pinned;
+pub(crate) mod prerequisites;
 pub(crate) mod system;
 
 use std::fs::File;
@@ -12,6 +13,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 
 use crate::shell::{self, cmd, root, sh};
+use prerequisites::{Prerequisite, require};
 
 /// The target for which the page is compiled.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -63,29 +65,36 @@ pub(crate) fn sysroot() -> Result<PathBuf> {
     Ok(cmd!("rustc --print sysroot").read()?.into())
 }
 
+fn has_target(target: &str) -> bool {
+    sysroot().is_ok_and(|sysroot| sysroot.join("lib/rustlib").join(target).join("lib").is_dir())
+}
+
 /// Installs the standard library for `target`.
-pub(crate) fn target(target: &str) -> Result<()> {
+pub(crate) fn target(target: &'static str) -> Result<()> {
     let _lock = lock("rustup")?;
-    if sysroot()?.join("lib/rustlib").join(target).join("lib").is_dir() {
+    if has_target(target) {
         return Ok(());
     }
+    require(&[Prerequisite::Target(target)])?;
     let added = cmd!("rustup target add {target}").run();
-    added.with_context(|| format!("rustc needs the standard library for {target}"))
+    added.with_context(|| format!("rustc needs the standard library for {target}"))?;
+    ensure!(
+        has_target(target),
+        "rustup has added {target}, but the rustc that is first on PATH does not have it"
+    );
+    Ok(())
 }
 
 /// Installs Playwright, TypeScript, two Redis clients and wasm-opt. Debian's wasm-opt is too old for the output of
 /// rustc.
 pub(crate) fn npm_packages() -> Result<()> {
     let modified = |file: &str| root().join(Path::new(file)).metadata().ok()?.modified().ok();
-    ensure!(
-        version_of("node") >= Some(vec![20]),
-        "Node.js 20 or later is needed. Install it from https://nodejs.org, and put it first on PATH"
-    );
+    require(&[Prerequisite::Node])?;
     let _lock = lock("npm")?;
     if modified("node_modules/.package-lock.json") >= modified("package-lock.json") {
         return Ok(());
     }
-    let npm = find("npm").context("npm is needed. It comes with Node.js from https://nodejs.org")?;
+    let npm = find("npm").context("npm is not on PATH")?;
     // The script `prepare` would build the package.
     Ok(cmd!("{npm} ci --ignore-scripts --no-audit --no-fund").run()?)
 }

@@ -1,91 +1,106 @@
-//! The stages that run Rust tests natively. Up to the second tier, they share the build of plain `cargo test`.
+//! The stages that run Rust tests natively. All of them use `cargo test`, so the tests of a program share one process.
 
 use std::thread;
 
 use anyhow::Result;
 use xshell::Cmd;
 
-use super::run_checked;
+use super::output::run_checked;
 use crate::shell::{cmd, root, sh};
-use crate::tools::{pinned, system};
+use crate::tools::system;
 
-/// The first tier runs all tests of these crates, and the second those of the others.
-const FIRST_TIER_CRATES: [&str; 10] = [
+const FIRST_TIER_CRATES: [&str; 7] = [
     "raftarium-core",
     "raft-tape",
     "raft-sim",
     "raft-lessons",
-    "raft-check",
-    "raftarium-tests",
     "raftarium-finder",
     "raft-lab",
-    "raftarium-web",
-    "raftarium-element",
+    "raftarium-tests",
 ];
 
-fn nextest() -> Result<Cmd<'static>> {
-    pinned::install(&[&pinned::NEXTEST])?;
-    Ok(cmd!("cargo nextest run --locked"))
+/// The stage `ignored` runs every ignored test but these.
+const NOT_IN_IGNORED_STAGE: [&str; 7] = [
+    // They write files of the repository.
+    "write_example_inputs",
+    "generate_missing_links_to_runs_for_current_core_version",
+    // They print figures, and check nothing.
+    "measure_cost_of_recording_a_tape",
+    "survey_of_all_rules",
+    // The stage `etcd` runs them, after it has cloned their data.
+    "quorum_and_membership_tables_match_results_of_etcd",
+    "scripts_match_etcds_results_except_for_intended_differences",
+    "wrong_expectation_fails_even_in_scripts_with_intended_differences",
+];
+
+fn cargo_test(options: &str) -> Cmd<'static> {
+    cmd!("cargo test --locked --no-fail-fast").args(options.split_whitespace())
 }
 
-/// Selects the crates of the first tier. `raftarium` is not built: it only turns on the features of the whole workspace.
-fn first_tier_packages() -> Vec<String> {
-    let crates = FIRST_TIER_CRATES.iter().chain(&["raftarium"]);
-    crates.map(|name| format!("--package={name}")).collect()
+/// Without optimisation, these crates compile in a quarter of the time, and run four times as long.
+const UNOPTIMISED: [&str; 2] = [
+    "--config=profile.dev.package.raftarium-core.opt-level=0",
+    "--config=profile.dev.package.raft-sim.opt-level=0",
+];
+
+/// Uses the build of the first tier, which is made to be quick from nothing.
+fn first_tier(targets: &str) -> Cmd<'static> {
+    let packages = FIRST_TIER_CRATES.map(|name| format!("--package={name}"));
+    let tests = cargo_test(targets).args(packages).args(UNOPTIMISED);
+    tests
+        .arg("--features=raftarium-core/codec")
+        .env("CARGO_INCREMENTAL", "0")
 }
 
-/// Returns a filter for the tests of [`FIRST_TIER_CRATES`].
-fn first_tier_filter() -> String {
-    FIRST_TIER_CRATES
-        .map(|name| format!("package({name})"))
-        .join(" | ")
-}
-
+/// The exhaustive search has no small cases.
 pub(super) fn first() -> Result<()> {
-    let programs = FIRST_TIER_TARGET_ARGS.split(' ');
-    run_checked(nextest()?.args(first_tier_packages()).args(programs))
+    run_checked(first_tier("--tests").args(["--", "--skip=explore::exhaustive::"]))
 }
 
-/// A test checks that none is missing.
-const FIRST_TIER_TARGET_ARGS: &str = "--lib --test=core --test=codec --test=codec_memory --example=three_nodes --test=tape --test=memory \
-    --test=replay --test=simulation --test=lessons --test=check --test=cluster --test=compatibility --test=exported \
-    --test=styles --test=traffic_memory --test=contrast --test=page";
-
-/// Runs some tests of the build that plain `cargo test` makes.
-fn workspace(filter: &str) -> Result<Cmd<'static>> {
-    system::programs(&[("c++", "g++")])?;
-    Ok(nextest()?.args(["--workspace", "-E", filter]))
-}
-
-pub(super) fn second() -> Result<()> {
-    let tests = workspace(&format!("not ({} | package(xtask))", first_tier_filter()))?;
-    // Many of these tests wait for processes or timers.
+/// Uses the build of plain `cargo test`, and all cases of the sweeps. Options for the test programs may follow.
+fn workspace(targets: &str) -> Result<Cmd<'static>> {
+    // Many tests wait for processes or timers.
     let threads = 2 * thread::available_parallelism()?.get();
-    run_checked(tests.arg(format!("--test-threads={threads}")))
+    let tests = cargo_test(&format!("--workspace {targets} -- --test-threads={threads}"));
+    Ok(tests.env("RAFTARIUM_CASES", "all"))
+}
+
+/// Optimising the core's tests would take longer than they run.
+pub(super) fn core_sweeps() -> Result<()> {
+    run_checked(first_tier("--test=core --test=codec").env("RAFTARIUM_CASES", "all"))
+}
+
+pub(super) fn all_but_core() -> Result<()> {
+    run_checked(workspace("--exclude=raftarium-core --tests")?)
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
 pub(super) fn build_binary() -> Result<()> {
-    system::programs(&[("c++", "g++")])?;
     run_checked(cmd!("cargo build --workspace --test operations"))
 }
 
 /// For `cargo xtask check`.
 pub(super) fn quick() -> Result<()> {
-    let programs = "--lib --bins --test=core --test=codec --test=codec_memory --test=compatibility";
-    run_checked(workspace("not package(xtask)")?.args(programs.split(' ')))
+    run_checked(workspace(
+        "--lib --bins --test=core --test=codec --test=codec_memory --test=compatibility",
+    )?)
 }
 
 pub(super) fn house() -> Result<()> {
-    system::programs(&[("curl", "curl"), ("zip", "zip"), ("unzip", "unzip")])?;
-    run_checked(nextest()?.args(["--package", "xtask", "--run-ignored", "all"]))
+    run_checked(cargo_test("--package xtask -- --include-ignored"))
 }
 
 /// The tests of `raftarium` that are ignored because they need other programs.
 pub(super) fn clients() -> Result<()> {
-    let python = system::clients()?;
-    let tests = workspace("package(raftarium) - test(/^tapes::/)")?.args(["--run-ignored", "only"]);
-    run_checked(tests.env("RAFTARIUM_PYTHON", python))
+    let tests = workspace("--test=commands --test=operations")?.args(["--ignored", "--skip=tapes::"]);
+    run_checked(tests.env("RAFTARIUM_PYTHON", system::clients()?))
+}
+
+/// It selects no test by its name, so a new one cannot be forgotten.
+pub(super) fn ignored() -> Result<()> {
+    let exceptions = NOT_IN_IGNORED_STAGE.map(|name| format!("--skip={name}"));
+    let tests = workspace("--tests")?.arg("--ignored").args(exceptions);
+    run_checked(tests.env("RAFTARIUM_PYTHON", system::clients()?))
 }
 
 /// Uses the checkout of etcd's raft in RAFTARIUM_PEERS, or else clones one.
@@ -99,44 +114,27 @@ pub(super) fn etcd() -> Result<()> {
         }
         cmd!("git -C {data} checkout --quiet {ETCD_RAFT_COMMIT}").run()?;
     }
-    let tests = nextest()?.args(["--package", "etcd-conformance", "--run-ignored", "only"]);
-    run_checked(tests.env("RAFTARIUM_PEERS", data))
+    run_checked(cargo_test("--package etcd-conformance --tests -- --ignored").env("RAFTARIUM_PEERS", data))
 }
 
-/// The first tier runs a sample of these tables.
-pub(super) fn tables() -> Result<()> {
-    run_checked(workspace("package(raft-sim) & test(/^given::/)")?.args(["--run-ignored", "only"]))
-}
-
-/// The first tier replays a stored run for each rule that can be switched off.
-pub(super) fn mutants() -> Result<()> {
-    run_checked(workspace("package(raft-sim) & test(/^mutants::/)")?.args(["--run-ignored", "only"]))
-}
-
-pub(super) fn planted() -> Result<()> {
-    system::programs(&[("python3", "python3")])?;
-    let tests = workspace("package(raft-check) & test(/^planted::/)")?;
-    run_checked(tests.args(["--run-ignored", "only", "--no-capture"]))
-}
-
-/// The first tier tests the core with all its features.
+/// The other stages test the core with all its features.
 pub(super) fn core_without_features() -> Result<()> {
-    // Without optimisation, these tests compile in a fifth of the time, which outweighs their slower run.
-    let quick = "--config=profile.dev.package.raftarium-core.opt-level=0";
-    run_checked(nextest()?.args(["--package", "raftarium-core", quick]))
+    let tests = cargo_test("--package raftarium-core --tests").args(UNOPTIMISED);
+    run_checked(tests.env("RAFTARIUM_CASES", "all"))
 }
 
 /// `raftarium` without C++, gRPC and ZeroMQ.
 pub(super) fn nodes_without_features() -> Result<()> {
-    let build = "--workspace --no-default-features --test=operations";
-    run_checked(nextest()?.args(build.split(' ')).arg("without_features::"))
+    run_checked(cargo_test(
+        "--workspace --no-default-features --test=operations without_features::",
+    ))
 }
 
 /// A recording must give the same run in debug builds, which check for overflow, and in release builds, which
 /// do not. In the second tier, `e2e` checks this with the published page.
 pub(super) fn release() -> Result<()> {
-    let options = "--cargo-profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster fingerprint";
-    run_checked(nextest()?.args(options.split(' ')))
+    let options = "--profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster fingerprint";
+    run_checked(cargo_test(options).env("RAFTARIUM_CASES", "all"))
 }
 
 #[cfg(test)]
@@ -145,57 +143,34 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn first_tier_builds_every_test_program_of_its_crates() -> Result<()> {
-        for name in FIRST_TIER_CRATES {
-            // Without a name, `--test` lists the names.
-            let listed = cmd!("cargo test --package {name} --test")
-                .ignore_status()
-                .read_stderr()?;
-            let programs: Vec<_> = listed
-                .lines()
-                .filter_map(|line| line.strip_prefix("    "))
-                .collect();
-            assert!(
-                !programs.is_empty() || listed.contains("No test targets"),
-                "{listed}"
-            );
-            for program in programs {
-                assert!(
-                    FIRST_TIER_TARGET_ARGS
-                        .split(' ')
-                        .any(|option| option == format!("--test={program}")),
-                    "{program}"
-                );
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns the crates that this selection would build with other features than plain `cargo test` does.
-    fn built_twice(selection: &[String]) -> Result<Vec<String>> {
-        let tree = |options: &[String]| {
-            let text = cmd!("cargo tree --prefix none --format '{p} [{f}]' {options...}").read();
+    /// Returns the crates that this option would build with other features than plain `cargo test` does.
+    fn built_twice(option: &str) -> Result<Vec<String>> {
+        let tree = |option: Option<&str>| {
+            let text = cmd!("cargo tree --workspace --prefix none --format '{p} [{f}]' {option...}").read();
             text.map(|text| text.replace(" (*)", ""))
         };
-        let (selected, all) = (tree(selection)?, tree(&["--workspace".to_owned()])?);
+        let (selected, all) = (tree(Some(option))?, tree(None)?);
         let differs = |line: &&str| !line.is_empty() && !all.contains(line);
         let names = selected.lines().filter(differs);
-        let names = names.filter_map(|line| line.split(' ').next());
-        Ok(BTreeSet::from_iter(names)
-            .into_iter()
-            .map(str::to_owned)
-            .collect())
+        let names = BTreeSet::from_iter(names.filter_map(|line| line.split(' ').next()));
+        Ok(names.into_iter().map(str::to_owned).collect())
     }
 
-    /// If this fails, name the features that differ in tests/Cargo.toml.
+    /// If this fails, name the features that differ in tools/torture/Cargo.toml.
     #[test]
     fn builds_share_their_dependencies_with_that_of_cargo_test() -> Result<()> {
-        // The first tier does not build it.
-        assert_eq!(built_twice(&first_tier_packages())?, ["raft-node"]);
+        assert_eq!(built_twice("--exclude=raftarium-core")?, [""; 0]);
         assert_eq!(
-            built_twice(&["--workspace", "--no-default-features"].map(str::to_owned))?,
-            ["futures-util", "hyper", "raft", "raft-node", "raftarium"]
+            built_twice("--no-default-features")?,
+            [
+                "futures-util",
+                "hyper",
+                "num-traits",
+                "raft",
+                "raft-node",
+                "raftarium",
+                "rand"
+            ]
         );
         Ok(())
     }

@@ -1,12 +1,15 @@
-//! The stages of `cargo xtask test`, in their tiers. Each installs the tools that it needs.
+//! The stages of `cargo xtask test`, in their tiers. Each names what it needs from the system, and installs the rest.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use super::{Stage, native, output_of, run_checked};
+use super::output::{output_of, run_checked};
+use super::{Stage, native};
 use crate::shell::{cmd, sh, target};
+use crate::tools::prerequisites::Prerequisite::{self, Browser, Component, Node, Program, Protoc, Target};
+use crate::tools::prerequisites::{CPP, CURL, UNZIP, require};
 use crate::tools::{self, WASM_TARGET, pinned, system};
 use crate::visit::BrowserSession;
 use crate::{bench, dist, mistakes, page, serve};
@@ -18,82 +21,84 @@ pub(super) const TIERS: [(&str, &[Stage]); 4] = [
     ("only with --all", LONG_TIER),
 ];
 
+const RUSTFMT: Prerequisite = Component("fmt", "rustfmt");
+const CLIPPY: Prerequisite = Component("clippy", "clippy");
+const GIT: Prerequisite = Program("git", "git", "git");
+const WASM: Prerequisite = Target(WASM_TARGET);
+const HOUSE: &[Prerequisite] = &[CURL, UNZIP, Program("zip", "zip", "zip")];
+/// What it takes to build the page, and to open it.
+const PAGE: &[Prerequisite] = &[CURL, WASM, Node, Browser];
+const PAGE_AND_BINARY: &[Prerequisite] = &[CURL, WASM, Node, Browser, CPP];
+
 /// The quickest come first, because the first failure ends the run.
 #[rustfmt::skip]
 pub(super) const LINTS: &[Stage] = &[
-    ("format", format, "rustfmt would change nothing"),
-    ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
-    ("house", native::house, "this project's own lints, and the tests of xtask"),
-    ("spelling", spelling, "typos finds no spelling mistakes"),
-    ("licences", licences, "cargo-deny accepts the licences and sources of all dependencies"),
-    ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
-    ("types", types, "the TypeScript checker accepts the scripts that start the page"),
+    ("format", format, &[RUSTFMT], "rustfmt would change nothing"),
+    ("clippy", clippy, &[CLIPPY, CPP, WASM], "clippy finds nothing, natively and for the browser"),
+    ("house", native::house, HOUSE, "this project's own lints, and the tests of xtask"),
+    ("spelling", spelling, &[CURL], "typos finds no spelling mistakes"),
+    ("licences", licences, &[CURL], "cargo-deny accepts the licences and sources of all dependencies"),
+    ("scripts", scripts, &[Program("shellcheck", "shellcheck", "shellcheck")], "shellcheck finds nothing in the shell scripts"),
+    ("types", types, &[Node], "the TypeScript checker accepts the scripts that start the page"),
 ];
 
 #[rustfmt::skip]
 const FIRST_TIER: &[Stage] = &[
-    ("tools", install_tools, "the tools for this tier are installed"),
-    ("unit", native::first, "core, simulator, lessons, checker, and the page's logic"),
-    ("wasm", wasm, "`wasm-pack test`: the page, the simulator and the core in Chromium"),
-    ("trunk", trunk, "`cargo xtask run` and `trunk serve` give a page that a pointer can operate"),
+    ("tools", install_tools, PAGE, "the tools for this tier are installed"),
+    ("unit", native::first, &[], "core, simulator, lessons, and the state of the page"),
+    ("wasm", wasm, PAGE, "`wasm-pack test`: the page, the simulator and the core in Chromium"),
+    ("trunk", trunk, PAGE, "`cargo xtask run` and `trunk serve` give a page that a pointer can operate"),
 ];
 
 /// `e2e` comes last, because some of its tests need an idle machine.
 #[rustfmt::skip]
 const SECOND_TIER: &[Stage] = &[
-    ("nodes", native::second, "nodes with all transports and scripts, the commands, and the tools"),
-    ("clients", native::clients, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
-    ("packages", packages, "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
-    ("examples", examples, "the examples in the documentation run"),
-    ("dist", || dist::build(None), "the published page builds and is small enough"),
-    ("element", dist::add_element, "the element builds, and the TypeScript checker accepts it"),
-    ("benches", lint_benchmarks, "clippy finds nothing in the benchmarks and fuzz targets"),
-    ("e2e", e2e, "the published page and the element in Chromium, under a sub-path"),
+    ("core-sweeps", native::core_sweeps, &[], "the core, with all cases of its sweeps"),
+    ("native", native::all_but_core, &[CPP], "`cargo test` of all other crates, with all cases: also checker, nodes and commands"),
+    ("clients", native::clients, system::CLIENTS, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
+    ("packages", packages, &[CPP, CURL], "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
+    ("examples", examples, &[CPP], "the examples in the documentation run"),
+    ("dist", || dist::build(None), &[CURL, WASM, Node], "the published page builds and is small enough"),
+    ("element", dist::add_element, &[CURL, WASM, Node], "the element builds, and the TypeScript checker accepts it"),
+    ("benches", lint_benchmarks, &[CLIPPY, Protoc], "clippy finds nothing in the benchmarks and fuzz targets"),
+    ("e2e", e2e, PAGE_AND_BINARY, "the published page and the element in Chromium, under a sub-path"),
 ];
 
 #[rustfmt::skip]
 const LONG_TIER: &[Stage] = &[
-    ("docs", docs, "the documentation builds"),
-    ("semver", semver, "cargo-semver-checks finds no break in the published libraries since the last release"),
-    ("core", core, "the core alone: with no feature, with each, and for bare metal"),
-    ("small", native::nodes_without_features, "`raftarium` runs a cluster without its default features"),
-    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
-    ("systems", systems, "xtask and the binary type-check for macOS and Windows"),
-    ("etcd", native::etcd, "the core passes the published tests of etcd's raft"),
-    ("release", native::release, "recordings replay to the same fingerprints in a release build"),
-    ("tables", native::tables, "the answers for 5,000 tables of logs agree with a brute-force search"),
-    ("mutants", native::mutants, "switching a rule off changes the fingerprint of a fault run"),
-    ("planted", native::planted, "the checker notices each bug that a script plants in a Raft, or a file says why not"),
-    ("latest-trunk", latest_trunk, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
-    ("stops", stops, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
-    ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
-    ("firefox", firefox, "the published page in Firefox ESR, except for tests that need Chromium"),
-    ("webkit", webkit, "a smoke test of the published page in WebKitGTK"),
-    ("install", || run_checked(cmd!("bash tests/install.sh")), "the last commit installs from its packages and from git"),
-    ("mistakes", || mistakes::check(&[]), "each known mistake in the core makes a test fail"),
+    ("docs", docs, &[CPP], "the documentation builds"),
+    ("advisories", advisories, &[CURL, GIT], "cargo-deny finds no dependency with a known vulnerability"),
+    ("semver", semver, &[CPP, CURL, GIT], "cargo-semver-checks finds no break in the published libraries since the last release"),
+    ("core", core, &[CLIPPY], "the core alone: with no feature, with each, and for bare metal"),
+    ("small", native::nodes_without_features, &[], "`raftarium` runs a cluster without its default features"),
+    ("instructions", instructions, &[], "the core needs at most 3 % more instructions for a commit than before"),
+    ("systems", systems, &[CLIPPY], "xtask and the binary type-check for macOS and Windows"),
+    ("etcd", native::etcd, &[GIT], "the core passes the published tests of etcd's raft"),
+    ("release", native::release, &[], "recordings replay to the same fingerprints in a release build"),
+    ("ignored", native::ignored, system::CLIENTS, "the ignored tests: long sweeps, and bugs that a script plants for the checker"),
+    ("latest-trunk", latest_trunk, PAGE, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
+    ("stops", stops, PAGE_AND_BINARY, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
+    ("measure", || playwright(system::browser()?, "measure"), PAGE, "the page's CPU time stays within its limits"),
+    ("firefox", firefox, &[CURL, WASM, Node, CPP], "the published page in Firefox ESR, except for tests that need Chromium"),
+    ("webkit", webkit, system::WEBKIT, "a smoke test of the published page in WebKitGTK"),
+    ("install", || run_checked(cmd!("bash tests/install.sh")), &[CPP, CURL, GIT], "the last commit installs from its packages and from git"),
+    ("mistakes", || mistakes::check(&[]), &[], "each known mistake in the core makes a test fail"),
 ];
 
 /// `cargo xtask check`.
 #[rustfmt::skip]
 pub(super) const CHECK_STAGES: &[Stage] = &[
-    ("format", format, "rustfmt would change nothing"),
-    ("house", native::house, "this project's own lints, and the tests of xtask"),
-    ("clippy", native_clippy, "clippy finds nothing"),
-    ("unit", native::quick, "unit tests, the core's tests and the stored recordings"),
+    ("format", format, &[RUSTFMT], "rustfmt would change nothing"),
+    ("house", native::house, HOUSE, "this project's own lints, and the tests of xtask"),
+    ("clippy", native_clippy, &[CLIPPY, CPP], "clippy finds nothing"),
+    ("unit", native::quick, &[CPP], "unit tests, the core's tests and the stored recordings"),
 ];
 
-/// Reports first what the user may have to install.
 pub(crate) fn install_tools() -> Result<()> {
-    system::programs(&[("cc", "gcc")])?;
     system::driver(&system::browser()?)?;
     tools::npm_packages()?;
     tools::target(WASM_TARGET)?;
-    pinned::install(&[
-        &pinned::NEXTEST,
-        &pinned::WASM_PACK,
-        &pinned::TRUNK,
-        &pinned::WASM_BINDGEN,
-    ])
+    pinned::install(&[&pinned::WASM_PACK, &pinned::TRUNK, &pinned::WASM_BINDGEN])
 }
 
 /// Writes a copy of web/webdriver.json that names the browser. Otherwise chromedriver would choose one.
@@ -118,10 +123,18 @@ fn wasm() -> Result<()> {
         // The backtrace would only show code of the test runner.
         .env("RUST_BACKTRACE", "0");
     let output = output_of(tests)?;
-    // Unlike nextest and Playwright, wasm-pack succeeds without tests.
+    // Unlike Playwright, wasm-pack succeeds without tests.
     ensure!(
         output.iter().any(|line| line.trim_end().ends_with("... ok")),
         "wasm-pack ran no tests"
+    );
+    // Without a crate, wasm-pack fails, and quotes the first line of the workspace's manifest.
+    let at_the_top = cmd!("wasm-pack test --headless --chrome")
+        .ignore_status()
+        .read_stderr()?;
+    ensure!(
+        at_the_top.contains("--chrome web"),
+        "at the top of the checkout, wasm-pack does not say to add `web`:\n{at_the_top}"
     );
     Ok(())
 }
@@ -177,8 +190,12 @@ fn licences() -> Result<()> {
     run_checked(cmd!("cargo deny check --show-stats licenses bans sources"))
 }
 
+fn advisories() -> Result<()> {
+    pinned::install(&[&pinned::CARGO_DENY])?;
+    run_checked(cmd!("cargo deny check advisories"))
+}
+
 fn scripts() -> Result<()> {
-    system::programs(&[("shellcheck", "shellcheck")])?;
     run_checked(cmd!("shellcheck docs/sharding/array.sh tests/install.sh .ci/run"))
 }
 
@@ -207,7 +224,7 @@ fn types() -> Result<()> {
 }
 
 pub(crate) fn lint_benchmarks() -> Result<()> {
-    system::protoc()?;
+    require(&[Protoc])?;
     let target = target().join("bench");
     OTHER_MANIFESTS.into_iter().try_for_each(|manifest| {
         run_checked(cmd!(
@@ -246,7 +263,7 @@ fn docs() -> Result<()> {
 }
 
 fn semver() -> Result<()> {
-    const LAST_RELEASE: &str = "46c31811";
+    const LAST_RELEASE: &str = "07de63a9";
     pinned::install(&[&pinned::SEMVER_CHECKS])?;
     // Without a package, it takes all libraries that may be published.
     run_checked(cmd!(
@@ -269,7 +286,7 @@ fn instructions() -> Result<()> {
 
 /// Clippy links nothing, so the C code of dependencies need not be compiled for these systems.
 fn systems() -> Result<()> {
-    let clippy = |system: &str| {
+    let clippy = |system: &'static str| {
         tools::target(system)?;
         anyhow::Ok(cmd!(
             "cargo clippy --target {system} --package xtask --package page-build --package raftarium --package raft-node"

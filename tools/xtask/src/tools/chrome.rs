@@ -6,44 +6,56 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 
-use super::system::apt;
+use super::prerequisites::{Prerequisite, UNZIP, require};
 use super::{download, find, find_all, version_at};
 use crate::shell::{cmd, root, sh};
 
 const BROWSER_VARIABLE: &str = "RAFTARIUM_BROWSER";
-const HEADLESS_PROGRAM: &str = "chromium-headless-shell";
+pub(super) const HEADLESS_PROGRAM: &str = "chromium-headless-shell";
 /// Chrome for Testing lists its versions at the first address, and has their archives at the second.
 const DRIVER_SITES: [&str; 2] = [
     "https://googlechromelabs.github.io/chrome-for-testing",
     "https://storage.googleapis.com/chrome-for-testing-public",
 ];
 
+/// Debian's Chromium, whose driver is a package, too.
+const PACKAGED_BROWSER: &str = "/usr/bin/chromium";
+
 pub(crate) fn browser() -> Result<PathBuf> {
     if let Some(browser) = named_by(BROWSER_VARIABLE)? {
         return Ok(browser);
     }
-    let found = || {
-        let names = [
-            "chromium",
-            "google-chrome",
-            "google-chrome-stable",
-            "chromium-browser",
-        ];
-        let applications = [
-            "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-            "/Applications/Chromium.app/Contents/MacOS/Chromium",
-            r"C:\Program Files\Google\Chrome\Application\chrome.exe",
-        ];
-        let applications = applications.into_iter().map(PathBuf::from);
-        let mut paths = names.into_iter().flat_map(find_all).chain(applications);
-        paths.find(|path| path.is_file() && !is_snap(path))
-    };
-    const ADVICE: &str = "Chromium or Google Chrome is needed, on PATH or in RAFTARIUM_BROWSER (on Ubuntu, \
-                          Chrome: the snap cannot be tested with)";
-    if found().is_none() {
-        apt(&["chromium", "chromium-driver", HEADLESS_PROGRAM]).context(ADVICE)?;
+    require(&[Prerequisite::Browser])?;
+    installed_browser().context("Chromium is not on PATH")
+}
+
+fn installed_browser() -> Option<PathBuf> {
+    let names = [
+        "chromium",
+        "google-chrome",
+        "google-chrome-stable",
+        "chromium-browser",
+    ];
+    let applications = [
+        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+        "/Applications/Chromium.app/Contents/MacOS/Chromium",
+        r"C:\Program Files\Google\Chrome\Application\chrome.exe",
+    ];
+    let applications = applications.into_iter().map(PathBuf::from);
+    let mut paths = names.into_iter().flat_map(find_all).chain(applications);
+    paths.find(|path| path.is_file() && !is_snap(path))
+}
+
+/// Returns true if there is a browser, and its driver is installed or can be downloaded.
+pub(super) fn is_available() -> bool {
+    let has_driver = || find("chromedriver").is_some() || sh().var_os("CHROMEDRIVER").is_some();
+    match named_by(BROWSER_VARIABLE) {
+        Ok(None) => {
+            installed_browser().is_some_and(|path| path != Path::new(PACKAGED_BROWSER) || has_driver())
+        }
+        // `browser` explains what is wrong with the variable.
+        _ => true,
     }
-    found().context(ADVICE)
 }
 
 /// Unless the user has named a browser, prefers Chromium's headless shell, which needs a fifth less CPU time.
@@ -100,12 +112,7 @@ fn driver_from(browser: &Path, sites: [&str; 2], bin: &Path) -> Result<PathBuf> 
     if let Some(driver) = found() {
         return Ok(driver);
     }
-    let installed = if browser == Path::new("/usr/bin/chromium") {
-        apt(&["chromium-driver"])
-    } else {
-        download_driver(major, sites, bin)
-    };
-    installed.context(advice.clone())?;
+    download_driver(major, sites, bin).context(advice.clone())?;
     found().context(advice)
 }
 
@@ -131,7 +138,7 @@ fn download_driver(major: u32, [versions, archives]: [&str; 2], bin: &Path) -> R
         version.trim()
     );
     download::save(&address, "driver.zip")?;
-    super::system::programs(&[("unzip", "unzip")])?;
+    require(&[UNZIP])?;
     cmd!("unzip -q -j driver.zip").run()?;
     download::install(Path::new("chromedriver"), bin)
 }

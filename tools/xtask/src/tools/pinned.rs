@@ -75,15 +75,6 @@ pub(crate) const WASM_PACK: Tool = Tool {
     ..DEFAULTS
 };
 
-pub(crate) const NEXTEST: Tool = Tool {
-    package: "cargo-nextest",
-    programs: &["cargo-nextest"],
-    version: "0.9.132",
-    accepts_newer: true,
-    archive: "nextest-rs/nextest/releases/download/cargo-nextest-{version}/cargo-nextest-{version}-{universal}.tar.gz",
-    ..DEFAULTS
-};
-
 pub(crate) const TYPOS: Tool = Tool {
     package: "typos-cli",
     programs: &["typos"],
@@ -198,11 +189,9 @@ impl Tool {
             "windows" => ("pc-windows-msvc", os),
             _ => (os, os),
         };
-        let universal = if os == "macos" { "universal" } else { arch };
         format!("https://github.com/{}", self.archive)
             .replace("{version}", self.version)
             .replace("{target}", &format!("{arch}-{system}"))
-            .replace("{universal}", &format!("{universal}-{system}"))
             .replace(
                 "{os_cpu}",
                 &format!("{short}_{}", arch.replace("aarch64", "arm64")),
@@ -298,7 +287,6 @@ mod tests {
                 "/trunk-aarch64-unknown-linux-musl.tar.gz",
             ),
             (WASM_BINDGEN, "macos", "aarch64", "-aarch64-apple-darwin.tar.gz"),
-            (NEXTEST, "macos", "x86_64", "-universal-apple-darwin.tar.gz"),
             (GRPCURL, "macos", "aarch64", "_osx_arm64.tar.gz"),
         ] {
             let address = tool.address(os, arch);

@@ -1,55 +1,44 @@
-//! Finds programs that belong to the system, such as browsers. On Debian, installs missing ones with apt-get.
+//! Finds the browsers and clients that tests use, and installs missing ones.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 
 pub(crate) use super::chrome::{browser, driver, headless_browser};
+use super::prerequisites::Prerequisite::{self, Node, Program, Python};
+use super::prerequisites::{CPP, CURL, REDIS, apt, require};
 use super::{find, lock, npm_packages, pinned};
 use crate::shell::{cmd, root, sh};
 
-/// Makes sure that these programs exist. Each comes with the name of its package in Debian.
-pub(crate) fn programs(needed: &[(&str, &str)]) -> Result<()> {
-    let missing = needed.iter().filter(|(program, _)| find(program).is_none());
-    apt(&missing.map(|(_, package)| *package).collect::<Vec<_>>())
-}
+pub(crate) const WEBKIT: &[Prerequisite] = &[
+    Program("WebKitWebDriver", "webkit2gtk-driver", "webkitgtk"),
+    Program("xvfb-run", "xvfb", "xorg-server"),
+    Program("xauth", "xauth", "xauth"),
+];
 
-/// Installs Debian packages, as root or through a `sudo` that does not ask for a password.
-pub(super) fn apt(packages: &[&str]) -> Result<()> {
-    let install = || {
-        ensure!(find("apt-get").is_some(), "this system has no apt-get");
-        let is_root = cmd!("id -u").read()? == "0";
-        let sudo: &[&str] = if is_root { &[] } else { &["sudo", "-n"] };
-        let words = [sudo, &["env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"]].concat();
-        let (program, words) = (words[0], &words[1..]);
-        println!("Installing with apt-get: {}", packages.join(" "));
-        cmd!("{program} {words...} update").read()?;
-        cmd!("{program} {words...} install --yes --no-install-recommends {packages...}").read()?;
-        Ok(())
-    };
-    // Even with nothing to install: a program that another process is installing may be there, but not yet usable.
-    let _lock = lock("apt")?;
-    if packages.is_empty() {
-        return Ok(());
-    }
-    install().with_context(|| format!("install what Debian calls {}", packages.join(", ")))
-}
+/// What the tests with [`clients`] need.
+pub(crate) const CLIENTS: &[Prerequisite] = &[
+    Program("go", "golang-go", "go"),
+    Program("ps", "procps", "procps"),
+    Program("redis-cli", "redis-tools", "redis"),
+    REDIS,
+    CPP,
+    CURL,
+    Python,
+    Node,
+];
 
 pub(crate) fn firefox() -> Result<PathBuf> {
     let found = || find("firefox-esr").or_else(|| find("firefox"));
     if found().is_none() {
-        apt(&["firefox-esr"])?;
+        apt("firefox-esr")?;
     }
     found().context("Firefox is not on PATH")
 }
 
 /// Returns WebKitGTK's MiniBrowser and its driver. Also installs a virtual screen.
 pub(crate) fn webkit() -> Result<(PathBuf, PathBuf)> {
-    programs(&[
-        ("WebKitWebDriver", "webkit2gtk-driver"),
-        ("xvfb-run", "xvfb"),
-        ("xauth", "xauth"),
-    ])?;
+    require(WEBKIT)?;
     let browsers = cmd!("find /usr/lib -maxdepth 3 -name MiniBrowser")
         .ignore_status()
         .read()?;
@@ -59,37 +48,15 @@ pub(crate) fn webkit() -> Result<(PathBuf, PathBuf)> {
         .context("MiniBrowser must be below /usr/lib, and WebKitWebDriver on PATH")
 }
 
-/// Installs protoc, which compiles etcd's client in tools/node-bench.
-pub(crate) fn protoc() -> Result<()> {
-    // Debian has the standard `.proto` files in a separate package.
-    let lacks_includes = |protoc: PathBuf| {
-        protoc.starts_with("/usr/bin") && !Path::new("/usr/include/google/protobuf/descriptor.proto").exists()
-    };
-    if find("protoc").is_none_or(lacks_includes) {
-        apt(&["protobuf-compiler", "libprotobuf-dev"])?;
-    }
-    Ok(())
-}
-
 /// Installs the programs that the tests of `raftarium` use as clients. Returns a Python that has those for Redis and ZeroMQ.
 pub(crate) fn clients() -> Result<PathBuf> {
-    programs(&[
-        ("go", "golang-go"),
-        ("python3", "python3"),
-        ("curl", "curl"),
-        ("ps", "procps"),
-        ("redis-server", "redis-server"),
-        ("redis-cli", "redis-tools"),
-    ])?;
+    require(CLIENTS)?;
     pinned::install(&[&pinned::GRPCURL])?;
     npm_packages()?;
     let _lock = lock("python")?;
     let environment = root().join(".tools/python");
     let python = environment.join("bin/python");
     if cmd!("{python} -c 'import redis, zmq'").output().is_err() {
-        if cmd!("python3 -c 'import ensurepip'").output().is_err() {
-            apt(&["python3-venv"])?;
-        }
         cmd!("python3 -m venv --clear {environment}").run()?;
         cmd!("{python} -m pip install --quiet --disable-pip-version-check redis==8.2.1 pyzmq==27.3.0")
             .run()?;
@@ -99,9 +66,12 @@ pub(crate) fn clients() -> Result<PathBuf> {
 
 /// Installs what `torture` needs for its faults of disks, networks and clocks.
 pub(crate) fn fault_tools() -> Result<()> {
-    programs(&[("strace", "strace"), ("ip", "iproute2")])?;
+    require(&[
+        Program("strace", "strace", "strace"),
+        Program("ip", "iproute2", "iproute2"),
+    ])?;
     if !sh().path_exists(format!("/usr/lib/{}-linux-gnu/faketime", std::env::consts::ARCH)) {
-        apt(&["libfaketime"])?;
+        apt("libfaketime")?;
     }
     Ok(())
 }
