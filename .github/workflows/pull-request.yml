@@ -1,7 +1,11 @@
-# Checks a pull request: two tiers of tests on Linux, the first on macOS, and on Windows a build and the first command.
+# Checks a pull request, and each push to the main branch: two tiers of tests on Linux, the first on macOS, on Windows a
+# build and the first command, and the advisories for our dependencies.
 name: pull request
 
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main]
 
 permissions:
   contents: read
@@ -50,3 +54,11 @@ jobs:
           cargo xtask run &
           curl --fail --silent --show-error --retry 180 --retry-delay 5 --retry-all-errors --output page.html http://127.0.0.1:8080/
           grep --quiet 'boot-' page.html
+
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: cargo xtask test --only advisories
