@@ -7,4 +7,5 @@ mod decoders;
 mod figure_2;
 mod links;
 mod regressions;
+#[cfg(feature = "schema")]
 mod schema;

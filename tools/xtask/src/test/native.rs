@@ -48,7 +48,7 @@ fn first_tier(targets: &str) -> Cmd<'static> {
     let packages = FIRST_TIER_CRATES.map(|name| format!("--package={name}"));
     let tests = cargo_test(targets).args(packages).args(UNOPTIMISED);
     tests
-        .arg("--features=raftarium-core/codec")
+        .args(["--no-default-features", "--features=raftarium-core/codec"])
         .env("CARGO_INCREMENTAL", "0")
 }
 
@@ -165,11 +165,14 @@ mod tests {
             [
                 "futures-util",
                 "hyper",
+                "idna",
                 "num-traits",
                 "raft",
                 "raft-node",
                 "raftarium",
-                "rand"
+                "raftarium-tests",
+                "rand",
+                "regex-automata"
             ]
         );
         Ok(())
