@@ -91,7 +91,7 @@ pub struct Node {
     /// this, because it stays empty if events are off.
     pub(crate) needs_flush: bool,
     #[cfg(feature = "mutants")]
-    pub(crate) edits: crate::edits::handlers::Edits,
+    pub(crate) edits: crate::edits::node::Edits,
 }
 
 impl Node {

@@ -96,7 +96,7 @@ impl Node {
             flush_causes: Causes::NONE,
             needs_flush: false,
             #[cfg(feature = "mutants")]
-            edits: crate::edits::handlers::Edits::default(),
+            edits: crate::edits::node::Edits::default(),
             config,
         };
         for (index, configuration) in unloaded.configurations {

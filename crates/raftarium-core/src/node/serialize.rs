@@ -67,7 +67,7 @@ struct SerializedNode {
     needs_flush: bool,
     #[cfg(feature = "mutants")]
     #[serde(skip)]
-    edits: crate::edits::handlers::Edits,
+    edits: crate::edits::node::Edits,
 }
 
 impl Serialize for Node {

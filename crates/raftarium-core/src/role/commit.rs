@@ -8,22 +8,21 @@ impl Node {
     /// Figure 2, leaders: commits all entries up to the last one that a majority stores, if that entry is
     /// from the current term.
     pub(super) fn commit_by_majority(&mut self) {
-        with_edits!(if self.edited_commit().is_some() {
-            return;
-        });
-        let Some(stored) = self.stored_by_majority() else {
-            return;
-        };
-        let Some(term) = self.log.term_at(stored) else {
-            return;
-        };
-        // §5.4.2: an entry of an older term can be stored by a majority and still be overwritten, as figure 8
-        // shows. It is committed together with the first entry of the current term.
-        if term == self.term || !self.config.rules.commit_only_own_term() {
-            self.commit_stored(stored, term);
-        } else {
-            self.report_held_back(LogId::new(term, stored));
+        let stored = self.stored_by_majority();
+        let stored = stored.and_then(|index| Some(LogId::new(self.log.term_at(index)?, index)));
+        if let Some(entry) = self.last_to_commit(stored) {
+            self.commit_stored(entry.index, entry.term);
+        } else if let Some(entry) = stored.filter(|entry| entry.term != self.term) {
+            self.report_held_back(entry);
         }
+    }
+
+    /// §5.4.2: an entry of an older term can be stored by a majority and still be overwritten, as figure 8
+    /// shows. It is committed together with the first entry of the current term.
+    fn last_to_commit(&mut self, stored: Option<LogId>) -> Option<LogId> {
+        if_edited!(self.has_edits_for_commit() => return self.edited_commit());
+        if_off!(self.commit_only_own_term => return stored);
+        stored.filter(|entry| entry.term == self.term)
     }
 
     /// Called when a disk write has completed. The leader's own disk then stores more entries, and they may
@@ -42,7 +41,7 @@ impl Node {
     }
 
     /// Returns the last entry that a majority stores, unless it is already committed.
-    pub(crate) fn stored_by_majority(&self) -> Option<Index> {
+    fn stored_by_majority(&self) -> Option<Index> {
         let RoleState::Leader(leader) = &self.state else {
             return None;
         };
@@ -84,7 +83,7 @@ impl Node {
         }
     }
 
-    pub(crate) fn commit_stored(&mut self, upto: Index, entry: Term) {
+    fn commit_stored(&mut self, upto: Index, entry: Term) {
         if !self.config.events {
             self.commit_upto(upto, None, Causes::NONE);
             return;
@@ -112,7 +111,7 @@ impl Node {
     }
 
     /// Reports, once per entry, that a majority stores an entry that must not be committed yet.
-    pub(crate) fn report_held_back(&mut self, entry: LogId) {
+    fn report_held_back(&mut self, entry: LogId) {
         let term = self.term;
         if let RoleState::Leader(leader) = &mut self.state
             && entry.index > leader.held_back

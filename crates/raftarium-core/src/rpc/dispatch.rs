@@ -1,6 +1,7 @@
 //! Passes each incoming message to its handler.
 
 use crate::role::state::RoleState;
+use crate::rpc::append_entries::AppendRequest;
 use crate::rpc::request_vote::VoteRequest;
 use crate::{DropReason, Envelope, Message, MessageKind, Node, NodeId, Term};
 
@@ -29,7 +30,16 @@ impl Node {
                 previous,
                 entries,
                 commit,
-            } => self.on_append_entries(from, term, previous, entries, commit),
+            } => {
+                let request = AppendRequest {
+                    leader: from,
+                    term,
+                    previous,
+                    count: entries.len(),
+                    commit,
+                };
+                self.on_append_entries(request, entries);
+            }
             Message::AppendEntriesReply(reply) => self.on_append_reply(from, reply),
             Message::InstallSnapshot(snapshot) => self.on_install_snapshot(from, term, *snapshot),
 

@@ -3,7 +3,8 @@
 //! They are messages of their own, so that they never wait behind entries or for the disk.
 
 use crate::role::state::RoleState;
-use crate::{HaltReason, Index, Message, MessageKind, Micros, Node, NodeId, Round, Term};
+use crate::rpc::append_entries::AppendRequest;
+use crate::{HaltReason, Index, LogId, Message, MessageKind, Micros, Node, NodeId, Round, Term};
 
 impl Node {
     pub(crate) fn send_heartbeats(&mut self) {
@@ -42,14 +43,22 @@ impl Node {
         if !self.follow(leader, MessageKind::Heartbeat) {
             return;
         }
-        with_edits!(let commit = self.edited_heartbeat(leader, term, commit).unwrap_or(commit));
         let last = self.log.last().index;
-        if commit > last {
-            // The log lacks entries that this node has acknowledged, so its disk has lost data.
-            self.halt(HaltReason::LogLost { commit, last });
-            return;
+        if self.has_lost_entries(commit) {
+            return self.halt(HaltReason::LogLost { commit, last });
         }
-        self.advance_commit(leader, commit, commit);
+        // It commits as an empty append would, after the last entry that is known to match.
+        let matched = self.verified().max(commit).min(last);
+        if matched > Index::ZERO {
+            let request = AppendRequest {
+                leader,
+                term,
+                previous: LogId::new(self.log.term_at(matched).unwrap_or_default(), matched),
+                count: 0,
+                commit,
+            };
+            self.advance_commit(request, matched);
+        }
         let answer = if self.config.lease_reads {
             let lasts = self.config.election_timeout_min;
             self.promises.give(leader, self.now.plus(lasts));
@@ -59,6 +68,12 @@ impl Node {
         };
         self.reply(leader, answer);
         self.repeat_reads(leader);
+    }
+
+    /// This node has acknowledged the entries up to `commit`. If its log lacks some, its disk has lost data.
+    fn has_lost_entries(&self, commit: Index) -> bool {
+        if_edited!(self.skips_guards() => return false);
+        commit > self.log.last().index
     }
 
     #[inline(never)]

@@ -37,7 +37,8 @@ impl Node {
         if_off!(self.snapshot_drops_conflicting_tail => keeps_log = self.log.term_at(last.index).is_some());
         if_off!(self.snapshot_keeps_matching_tail => keeps_log = false);
         if keeps_log {
-            self.advance_commit(leader, last.index, last.index);
+            self.note_match(last.index);
+            self.commit_as_told(leader, last.index, last.index);
             return self.acknowledge(leader, last.index);
         }
 

@@ -1,7 +1,8 @@
 //! The handlers of Raft's RPCs, one file each. `dispatch` passes every message to its handler.
 
-mod append_entries;
+pub(crate) mod append_entries;
 mod dispatch;
 mod heartbeat;
+mod impossible_appends;
 mod install_snapshot;
 pub(crate) mod request_vote;

@@ -43,51 +43,50 @@ impl VoteRequest {
 impl Node {
     #[inline(never)]
     pub(super) fn on_request_vote(&mut self, request: VoteRequest) {
-        with_edits!(if self.edited_vote(request).is_some() {
-            return;
-        });
-        let (candidate, theirs, ours) = (request.candidate, request.last, self.log.last());
+        let refusal = self.reason_to_refuse(request);
+        // A rewritten rule is one expression for both steps.
+        with_edits!(let refusal = self.edited_vote(request, refusal));
+        // Leases are not in the figure.
+        match refusal.or_else(|| self.lease_forbids_vote(request)) {
+            Some(why) => self.refuse_vote(request, why),
+            None => self.grant_vote(request),
+        }
+    }
 
+    fn reason_to_refuse(&self, request: VoteRequest) -> Option<VoteRefusal> {
         // 1. Refuse if term < currentTerm (§5.1).
         if request.term < self.term {
-            return self.refuse_vote(request, VoteRefusal::TermOver { ours: self.term });
+            return Some(VoteRefusal::TermOver { ours: self.term });
         }
 
         // 2. Grant the vote only if votedFor is empty or this candidate (§5.2) ...
-        // (A pre-vote can ask about a later term, in which this node has not voted.)
-        let mut voted_for = self.vote.filter(|_| request.term == self.term);
-        if_off!(self.one_vote_per_term => voted_for = None);
-        if let Some(vote) = voted_for.filter(|vote| *vote != candidate) {
-            return self.refuse_vote(request, VoteRefusal::AlreadyVoted { vote });
+        if let Some(vote) = self.vote_for_another(request) {
+            return Some(VoteRefusal::AlreadyVoted { vote });
         }
         // Not in the figure: the election is already over.
         if let Some(leader) = self.winner_of_election(request) {
-            return self.refuse_vote(request, VoteRefusal::LeaderKnown { leader });
+            return Some(VoteRefusal::LeaderKnown { leader });
         }
 
-        // ... and its log is at least as up-to-date (§5.4.1). Ids compare by term, then by index.
-        let mut is_behind = theirs < ours;
-        if_off!(self.compares_logs => is_behind = deviations::is_behind(&self.config.rules, theirs, ours));
-        if is_behind {
-            return self.refuse_vote(request, VoteRefusal::LogBehind { theirs, ours });
+        // ... and its log is at least as up-to-date (§5.4.1).
+        let (theirs, ours) = (request.last, self.log.last());
+        if self.is_behind(theirs, ours) {
+            return Some(VoteRefusal::LogBehind { theirs, ours });
         }
-
-        // Not in the figure: leases, and pre-votes.
-        if let Some(why) = self.lease_forbids_vote(request) {
-            return self.refuse_vote(request, why);
-        }
-        self.grant_vote(request);
+        None
     }
 
-    pub(crate) fn grant_vote(&mut self, request: VoteRequest) {
-        self.report_grant(request);
-        if request.is_pre_vote {
-            return self.grant_pre_vote(request);
-        }
-        let candidate = request.candidate;
-        self.vote = Some(candidate);
-        self.reset_election_timer(TimerReason::GaveVote { candidate });
-        self.send_when_saved(candidate, Message::RequestVoteReply { granted: true });
+    /// A pre-vote can ask about a later term, in which this node has not voted.
+    fn vote_for_another(&self, request: VoteRequest) -> Option<NodeId> {
+        if_off!(self.one_vote_per_term => return None);
+        let voted_for = self.vote.filter(|_| request.term == self.term);
+        voted_for.filter(|vote| *vote != request.candidate)
+    }
+
+    /// Compares the last entries of two logs: first their terms, then their indexes.
+    fn is_behind(&self, theirs: LogId, ours: LogId) -> bool {
+        if_off!(self.compares_logs => return deviations::is_behind(&self.config.rules, theirs, ours));
+        (theirs.term, theirs.index) < (ours.term, ours.index)
     }
 
     /// Returns the known leader of the request's term. A candidate that already has this node's vote gets it
@@ -97,13 +96,27 @@ impl Node {
         self.leader().filter(|_| is_new_vote)
     }
 
-    pub(crate) fn lease_forbids_vote(&self, request: VoteRequest) -> Option<VoteRefusal> {
+    fn lease_forbids_vote(&self, request: VoteRequest) -> Option<VoteRefusal> {
         // The leader gave up its lease before it chose a successor.
         if request.is_transfer {
             return None;
         }
         self.promise_after_restart(self.now)
             .or_else(|| self.promise_against(request.candidate, self.now))
+    }
+}
+
+/// Answers.
+impl Node {
+    fn grant_vote(&mut self, request: VoteRequest) {
+        self.report_grant(request);
+        if request.is_pre_vote {
+            return self.grant_pre_vote(request);
+        }
+        let candidate = request.candidate;
+        self.vote = Some(candidate);
+        self.reset_election_timer(TimerReason::GaveVote { candidate });
+        self.send_when_saved(candidate, Message::RequestVoteReply { granted: true });
     }
 
     /// A pre-vote changes nothing. If it restarted the election timer, repeated requests could prevent every
@@ -117,7 +130,7 @@ impl Node {
     }
 
     /// The answer contains the current term, which a candidate from an older term then adopts.
-    pub(crate) fn refuse_vote(&mut self, request: VoteRequest, why: VoteRefusal) {
+    fn refuse_vote(&mut self, request: VoteRequest, why: VoteRefusal) {
         let (candidate, term, pre) = (request.candidate, request.term, request.is_pre_vote);
         self.note_missing_vote(request.last, why);
         self.emit(|| Event::VoteRefused {

@@ -1,8 +1,8 @@
 //! What a node does wrong when a simulator has switched off a rule. Correct Raft runs none of this.
 //!
 //! A deviation is one line in the main path. Either a condition names its rule
-//! (`&& self.config.rules.stale_appends_refused()`), or `if_off!` replaces a result. To read correct Raft, take the
-//! first as `true`, and skip the second.
+//! (`&& self.config.rules.votes_counted_once()`), or `if_off!` replaces a result. To read correct Raft, take the
+//! first as `true`, and skip the second. Skip the lines for rewritten rules, too: `if_edited!` and `with_edits!`.
 
 use crate::role::state::Campaign;
 use crate::{Configuration, Entries, HardState, Index, LogId, Node, NodeId, Outcome, Output, Rules, Term};
@@ -16,6 +16,17 @@ macro_rules! if_off {
         if !$rules.$rule() {
             $deviation;
         }
+    };
+}
+
+/// Lets an [edited rule](crate::edits) answer if the condition holds. Without the feature `mutants`, neither exists.
+macro_rules! if_edited {
+    ($node:ident . $applies:ident ($($request:expr)?) => $answer:expr) => {
+        #[cfg(feature = "mutants")]
+        if $node.$applies($($request)?) {
+            $answer;
+        }
+        $(let _ = $request;)?
     };
 }
 
@@ -75,12 +86,10 @@ impl Campaign {
 
 impl Node {
     /// Without `truncates_only_on_conflict`: an append with nothing new removes all entries after its last one.
-    pub(crate) fn truncate_after(&mut self, entries: &Entries, first_new: Option<LogId>, leader: NodeId) {
-        if let (Some(last), None) = (entries.last(), first_new)
-            && (self.log.base().index..self.log.last().index).contains(&last.index)
-        {
-            self.truncate(LogId::new(self.term, last.index.next()), leader);
-        }
+    pub(crate) fn first_after(&self, entries: &Entries) -> Option<LogId> {
+        let last = entries.last()?.index;
+        let has_more = (self.log.base().index..self.log.last().index).contains(&last);
+        has_more.then(|| LogId::new(self.term, last.next()))
     }
 
     /// Without `truncates_conflicts`: conflicting entries stay, and only those after the end of the log are new.

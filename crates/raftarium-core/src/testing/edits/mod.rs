@@ -12,11 +12,12 @@
 //! After [`Node::follow_edits`](crate::Node::follow_edits), the seven expressions decide. They do not decide about
 //! pre-votes, in joint configurations, or about entries that a snapshot has replaced.
 
+mod answers;
 mod decision;
 mod error;
 mod expression;
-pub(crate) mod handlers;
 mod names;
+pub(crate) mod node;
 mod parse;
 #[cfg(test)]
 mod tests;
