@@ -11,6 +11,7 @@ use crate::i18n;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
 use crate::story::texts::still_leads;
+use crate::topology::reach::Reach;
 use raft_sim::edits::RuleName;
 use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running, Term, node_name};
 
@@ -201,20 +202,13 @@ fn may_run(cluster: &Cluster, node: NodeId) -> bool {
 /// Returns the largest number of running nodes that one node can exchange messages with, including itself.
 /// Links that are cut in one direction do not count.
 fn most_reachable(cluster: &Cluster) -> u32 {
-    let cut: std::collections::BTreeSet<_> = cluster
-        .links()
-        .filter(|link| link.cut)
-        .map(|link| (link.from, link.to))
-        .collect();
+    let reach = Reach::of(cluster);
     let nodes: Vec<_> = cluster
         .node_ids()
         .filter(|node| may_run(cluster, *node))
         .collect();
-    let reach = |from| {
-        let is_connected = |to: &&_| !cut.contains(&(from, **to)) && !cut.contains(&(**to, from));
-        nodes.iter().filter(is_connected).count()
-    };
-    let widest = nodes.iter().map(|node| reach(*node)).max().unwrap_or(0);
+    let reached = |from: &NodeId| nodes.iter().filter(|to| reach.are_connected(*from, **to)).count();
+    let widest = nodes.iter().map(reached).max().unwrap_or(0);
     u32::try_from(widest).unwrap_or(u32::MAX)
 }
 

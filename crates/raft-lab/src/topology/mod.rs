@@ -3,5 +3,6 @@
 pub mod islands;
 pub mod links;
 pub mod membership;
+pub(crate) mod reach;
 pub mod recipient;
 pub mod stale_leader;

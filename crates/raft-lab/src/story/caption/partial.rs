@@ -5,6 +5,7 @@
 use super::{Caption, Remedy, texts};
 use crate::conditions::rule::{Rule, current_settings};
 use crate::story::lines::Unrest;
+use crate::topology::reach::Reach;
 use raft_sim::{Cluster, NodeId, NodeView, Observed, Role, Running};
 
 /// A cluster is restless once this many working leaders have been deposed.
@@ -15,16 +16,15 @@ const TIMEOUTS_UNTIL_CALM: u64 = 3;
 /// The running voters, and the links between them.
 struct Voters {
     views: Vec<NodeView>,
-    cuts: Vec<(NodeId, NodeId)>,
+    reach: Reach,
     majority: usize,
 }
 
 pub(super) fn caption(cluster: &Cluster, unrest: Unrest) -> Option<Caption> {
-    let cuts = cluster.links().filter(|link| link.cut);
-    let cuts: Vec<_> = cuts.map(|link| (link.from, link.to)).collect();
+    let reach = Reach::of(cluster);
     let timeout = cluster.timing_of(NodeId(1)).election_timeout_max;
     // Every node first gets the time to try an election.
-    if cuts.is_empty() || cluster.is_real() || unrest.until.since(unrest.since) < timeout {
+    if !reach.has_cuts() || cluster.is_real() || unrest.until.since(unrest.since) < timeout {
         return None;
     }
     let members = cluster.configuration();
@@ -32,7 +32,7 @@ pub(super) fn caption(cluster: &Cluster, unrest: Unrest) -> Option<Caption> {
     views.retain(|view| view.running == Running::Running && members.is_voter(view.id));
     let voters = Voters {
         views,
-        cuts,
+        reach,
         majority: members.majority(),
     };
     if members.is_joint() {
@@ -64,7 +64,7 @@ fn stuck(cluster: &Cluster, voters: &Voters) -> Option<Caption> {
     };
     let settings = current_settings(cluster);
     let follows = |view: &NodeView, leader: &NodeView| {
-        voters.hears(view.id, leader.id) && view.status.term == leader.status.term
+        voters.reach.hears(view.id, leader.id) && view.status.term == leader.status.term
     };
     // Without pre-vote, any node that misses the heartbeats raises the term, and so deposes the leader.
     let leader = leaders().find(|leader| match settings.pre_vote {
@@ -86,11 +86,11 @@ fn restless(cluster: &Cluster, voters: &Voters) -> Option<Caption> {
         let mut deaf = voters
             .views
             .iter()
-            .filter(|view| !voters.hears(view.id, leader.id));
+            .filter(|view| !voters.reach.hears(view.id, leader.id));
         deaf.any(|view| {
             voters
                 .reached_by(leader)
-                .any(|other| voters.hears(other.id, view.id))
+                .any(|other| voters.reach.hears(other.id, view.id))
         })
     };
     let leader = cluster.leader().and_then(|leader| cluster.node(leader));
@@ -113,13 +113,9 @@ fn state(says: String, why: String, remedy: Option<Remedy>) -> Caption {
 }
 
 impl Voters {
-    fn hears(&self, node: NodeId, from: NodeId) -> bool {
-        !self.cuts.contains(&(from, node))
-    }
-
     /// Returns the voters with which a node can exchange messages, including itself.
     fn reached_by<'a>(&'a self, node: &'a NodeView) -> impl Iterator<Item = &'a NodeView> {
-        (self.views.iter()).filter(|other| self.hears(node.id, other.id) && self.hears(other.id, node.id))
+        (self.views.iter()).filter(|other| self.reach.are_connected(node.id, other.id))
     }
 
     /// §5.4.1: a voter refuses a candidate whose log is behind its own.

@@ -1,0 +1,30 @@
+//! Which nodes can send messages to which.
+
+use raft_sim::{Cluster, NodeId, Observed};
+
+pub(crate) struct Reach {
+    /// The directions that are cut: from the first node to the second.
+    cuts: Vec<(NodeId, NodeId)>,
+}
+
+impl Reach {
+    pub(crate) fn of(cluster: &Cluster) -> Self {
+        let cuts = cluster.links().filter(|link| link.cut);
+        Self {
+            cuts: cuts.map(|link| (link.from, link.to)).collect(),
+        }
+    }
+
+    pub(crate) const fn has_cuts(&self) -> bool {
+        !self.cuts.is_empty()
+    }
+
+    pub(crate) fn hears(&self, node: NodeId, from: NodeId) -> bool {
+        !self.cuts.contains(&(from, node))
+    }
+
+    /// Returns `true` if messages arrive in both directions. A node is connected to itself.
+    pub(crate) fn are_connected(&self, a: NodeId, b: NodeId) -> bool {
+        self.hears(a, b) && self.hears(b, a)
+    }
+}
