@@ -170,7 +170,7 @@ impl App {
         };
         html! {
             <div class="tabs">
-                if self.lab.modes().challenge().is_some() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
+                if self.has_task() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
                 if !self.layout.compact && (open == Panel::Logs || self.shown.facts.has_given_logs) { { tab("tab-logs", Panel::Logs, LOGS.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
                 { tab("tab-rules", Panel::Rules, Command::Rules.label().into()) }

@@ -1,6 +1,7 @@
 //! Runs commands. Those that need more than the lab go to their feature.
 
 use crate::app::{App, Msg};
+use crate::features::given::state as given;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::members::state as members;
 use crate::features::menu::state as menu;
@@ -32,13 +33,7 @@ impl App {
         }
         if command == Command::Play && facts.lost {
             self.press(Press::TryAgain)
-        } else if command == Command::Step
-            && self.lab.change(|parts, modes| modes.opening.next_sentence(parts))
-            || command == Command::StepBack
-                && self
-                    .lab
-                    .change(|parts, modes| modes.opening.previous_sentence(parts))
-        {
+        } else if opening::step(command, &mut self.lab) {
             Reply::RENDER
         } else if !command.run(&mut self.lab) {
             self.page_command(command)
@@ -74,7 +69,7 @@ impl App {
             Command::Write => controls.form.focus(),
             Command::EditLogs => return self.panels.logs.edit(lab, runs),
             Command::BackToTable => {
-                lab.change(|parts, modes| modes.given.back_to_table(parts));
+                given::back_to_table(lab);
                 return Reply::from(Request::Show(Panel::Logs)).and(Request::RunChanged);
             }
             Command::NewSeed => return runs.reseed(lab),
@@ -116,8 +111,7 @@ impl App {
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),
             Command::RecentRuns => return open(Overlay::Recent),
-            // Of a round of practice, only its address can be shared.
-            Command::Share if lab.modes().practice().is_some() => {
+            Command::Share if lab.presentation().shares_address => {
                 return Request::Command(Command::CopyLink).into();
             }
             Command::Share => return open(Overlay::Share),

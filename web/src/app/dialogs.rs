@@ -8,7 +8,6 @@ use crate::features::members::state as members;
 use crate::features::menu::list::Menu;
 use crate::features::menu::palette::Palette;
 use crate::features::menu::shortcuts::Keys;
-use crate::features::practice::view as practice;
 use crate::features::preferences;
 use crate::features::request::Request;
 use crate::features::scenes::view as scenes;
@@ -42,7 +41,7 @@ impl App {
         let onchoose = page.on(|command| Request::Choose(Choice::Command(command)));
         match overlay {
             Overlay::Find => html! {
-                <Find search={self.panels.search.clone()} off={self.shown.invariants.off.clone()} {onclose}
+                <Find search={self.panels.search.clone()} deviations={self.shown.invariants.deviations.clone()} {onclose}
                       onopen={link.batch_callback(|(recording, event)| vec![Msg::Request(Request::ShowAll), Msg::Request(Request::OpenRun(Box::new(recording), Some(event)))])} />
             },
             Overlay::Share => {
@@ -87,7 +86,7 @@ impl App {
             Overlay::Recent => self.runs.autosave.view(page),
             Overlay::LessonErrors(faults) => errors_view(faults, onclose),
             Overlay::Chapters => self.lessons.tour.chapters_view(page),
-            Overlay::Recap => recap(practice::invitation(), &self.lessons.tour.onpress(), onclose),
+            Overlay::Recap => recap(&self.lessons.tour.onpress(), onclose),
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
             Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),

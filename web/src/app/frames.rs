@@ -9,7 +9,7 @@ use crate::browser::frames::Frames;
 use crate::browser::{self, crash};
 use crate::features::timeline::view::Playhead;
 use crate::stage::scene::{Motion, Scene};
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use yew::Callback;
 
 /// Minimum time between two updates of the panels.

@@ -186,7 +186,7 @@ impl App {
             // The element is already selected, so the space bar pauses the run as usual.
             " " if self.lab.selection().map(Target::Selection) == Some(what) => None,
             // The node or link of the last move still has the focus.
-            " " if self.lab.modes().challenge().is_some() => None,
+            " " if self.has_task() => None,
             "Enter" if event.shift_key() => Some(Action::More(what)),
             " " | "Enter" if !event.repeat() => Some(Action::Click(what)),
             " " | "Enter" => Some(Action::Swallow),

@@ -8,6 +8,7 @@ use crate::features::tour::state as tour;
 use crate::stage::layout::{Areas, Frame, Insets};
 use crate::ui::geometry::{Size, decimal};
 use raft_lab::command::Command;
+use raft_lab::modes::presentation::Section;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
@@ -26,7 +27,7 @@ impl App {
         let flags = [
             self.has_form_on_stage(),
             self.has_writing_switch(),
-            self.lab.modes().card().is_some(),
+            self.lab.presentation().section == Section::Gallery,
             self.lab.is_in_lesson(),
             tour::in_chapter(&self.lab),
             self.layout.slides,
@@ -49,8 +50,8 @@ impl App {
     }
 
     /// Returns `true` if the switch "keep writing" is next to the client.
-    pub(super) const fn has_writing_switch(&self) -> bool {
-        self.is_interactive() && !self.lab.is_in_lesson() && !self.lab.modes().real.is_live()
+    pub(super) fn has_writing_switch(&self) -> bool {
+        self.is_interactive() && !self.lab.is_in_lesson() && !self.is_live()
     }
 
     fn has_tall_panel(&self) -> bool {
@@ -67,9 +68,9 @@ impl App {
     /// Returns how far the line about a disabled rule and a link's note reach into a stage whose upper edge is
     /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
     fn notes_height(&self, top: f64) -> f64 {
-        let reserved = match self.lab.modes().card() {
-            Some(_) => CARD_LINE_HEIGHTS[usize::from(self.layout.compact)],
-            None => 0.0,
+        let reserved = match self.lab.presentation().section {
+            Section::Gallery => CARD_LINE_HEIGHTS[usize::from(self.layout.compact)],
+            _ => 0.0,
         };
         let bottom = |selector| {
             let element = browser::window().document()?.query_selector(selector).ok()??;
@@ -106,7 +107,7 @@ impl App {
                 top: 52.0,
                 bottom: 4.0,
             }
-        } else if self.layout.slides && self.lab.modes().challenge().is_some() {
+        } else if self.layout.slides && self.has_task() {
             tour::sentence_insets(self.layout.compact)
         } else if self.lab.is_in_lesson() {
             let insets = tour::lesson_insets(&self.lab, self.layout.compact);
@@ -123,11 +124,7 @@ impl App {
             }
         } else if is_low() {
             Insets {
-                top: if self.lab.modes().real.is_live() {
-                    56.0
-                } else {
-                    44.0
-                },
+                top: if self.is_live() { 56.0 } else { 44.0 },
                 bottom: 76.0,
             }
         } else {

@@ -30,6 +30,7 @@ use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
 use crate::features::menu::state::{self as menu, Menu};
+use crate::features::opening;
 use crate::features::pointer::{self, Pointer};
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::Request;
@@ -46,10 +47,10 @@ use crate::features::spacetime::state::{self as spacetime, DiagramPanel};
 use crate::features::story::narration::Narrator;
 use crate::features::timeline::state as timeline;
 use crate::features::tour::state::{self as tour, Tour};
-use crate::features::tour::view::Section;
 use crate::features::why::state::{self as why, Why};
 use crate::stage::Stage;
 use raft_lab::Lab;
+use raft_lab::modes::presentation::{self, Section};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -195,7 +196,7 @@ impl Component for App {
             listeners: listen(ctx),
         };
         if app.embed.is_none() {
-            app.lab.change(|_, modes| modes.given.allow_edits());
+            given::allow_edits(&mut app.lab);
         }
         app.start_at_address();
         app.refresh();
@@ -285,8 +286,16 @@ impl Component for App {
 }
 
 impl App {
-    const fn section(&self) -> Section {
+    fn section(&self) -> Section {
         tour::section(&self.lab, self.layout.overlay.as_ref())
+    }
+
+    fn has_task(&self) -> bool {
+        self.lab.presentation().panel == presentation::Panel::Task
+    }
+
+    fn is_live(&self) -> bool {
+        self.lab.presentation().panel == presentation::Panel::LiveCaption
     }
 
     /// Returns `true` if the stage shows one cluster, and the user can act on it.
@@ -299,7 +308,7 @@ impl App {
 
     /// Returns `true` while the introduction hides most controls.
     fn is_newcomer(&self) -> bool {
-        self.lab.modes().opening.is_newcomer() && self.is_interactive() && self.section() == Section::Lab
+        opening::is_newcomer(&self.lab) && self.is_interactive() && self.section() == Section::Lab
     }
 
     const fn visibility(&self) -> Visibility {

@@ -2,15 +2,16 @@
 
 use crate::app::App;
 use crate::browser::address;
+use crate::features::gallery::state::card_address;
+use crate::features::given::state as given;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::request::{Reply, Request};
 use crate::features::rules::state as rules;
 use crate::features::runs::start::shown;
 use crate::features::tour::state::{self as tour, PendingAction};
-use crate::features::tour::view::{Press, Section};
+use crate::features::tour::view::{Press, fragment_of, section_named};
+use crate::features::{lessons, opening};
 use crate::i18n;
-use raft_lab::modes::card::OpenCard;
-use raft_lab::modes::given;
 use raft_lessons::LessonLink;
 
 impl App {
@@ -38,8 +39,8 @@ impl App {
                 self.runs.keep_current(&mut self.lab);
             }
         });
-        if self.lab.modes().opening.is_intro() && self.runs.is_ready() && !self.lab.is_in_lesson() {
-            self.lab.change(|parts, _| parts.history.skip_initial_wait());
+        if self.runs.is_ready() {
+            opening::skip_initial_wait(&mut self.lab);
         }
     }
 
@@ -56,7 +57,7 @@ impl App {
         // Close the open dialog, because it belongs to the previous address.
         let had_dialog = self.layout.overlay.take().is_some();
         if fragment.is_empty() && !had_dialog {
-            self.lab.change(|parts, _| given::leave(parts));
+            given::leave(&mut self.lab);
         }
         address::without_history_entry(|| match fragment.as_str() {
             "" => self.go_home(),
@@ -66,7 +67,7 @@ impl App {
                     self.open_address(link);
                 }
             }
-            card if self.lab.modes().card().map(OpenCard::address).as_deref() == Some(card) => {}
+            card if card_address(&self.lab).as_deref() == Some(card) => {}
             other => self.open_address(other),
         });
     }
@@ -106,13 +107,12 @@ impl App {
             .route(fragment, &mut self.lab, &mut self.runs)
         {
             reply
+        } else if let Some(reply) = lessons::route(fragment, &mut self.lab, &mut self.runs) {
+            reply
         } else if let Some(press) = tour::route(fragment) {
             let reply = self.press(press);
             // A dialog does not replace the run in the lab, so the page still has to start that run.
-            self.runs.starting &= !matches!(
-                press,
-                Press::Chapter(..) | Press::Challenge(_) | Press::Practice(_) | Press::Round(_)
-            );
+            self.runs.starting &= !matches!(press, Press::Chapter(..) | Press::Challenge(_));
             reply
         } else {
             address::set_fragment(None);
@@ -128,13 +128,13 @@ impl App {
         let named = address::fragment();
         match self.layout.overlay.take() {
             Some(Overlay::Gallery(None)) if named == "gallery" => {
-                if self.lab.modes().card().is_some() {
+                if card_address(&self.lab).is_some() {
                     self.go_home();
                 }
                 self.runs.update_fragment(&self.lab);
             }
             Some(Overlay::Gallery(_)) if named.starts_with("gallery") => {
-                address::set_fragment(self.lab.modes().card().map(OpenCard::address).as_deref());
+                address::set_fragment(card_address(&self.lab).as_deref());
             }
             Some(Overlay::Challenges) if named == "challenges" => self.runs.update_fragment(&self.lab),
             _ => {}
@@ -144,8 +144,8 @@ impl App {
 
 /// Returns the fragment of the address. If it is the name of a tab, first replaces it with that tab's fragment.
 fn resolve_fragment() -> String {
-    if let Some(section) = Section::named(&address::fragment()) {
-        address::without_history_entry(|| address::set_fragment(section.fragment()));
+    if let Some(section) = section_named(&address::fragment()) {
+        address::without_history_entry(|| address::set_fragment(fragment_of(section)));
     }
     address::fragment()
 }

@@ -4,24 +4,24 @@
 use crate::app::App;
 use crate::browser::{crash, now};
 use crate::features::branches::lanes::{LanesView, lanes_of};
+use crate::features::challenges::state::TaskState;
 use crate::features::client::content::{Submission, last_typed};
 use crate::features::inspector::content::Inspector;
 use crate::features::invariants::content::InvariantsView;
 use crate::features::layout::Panel;
+use crate::features::lessons::LessonPanel;
 use crate::features::live::view::LiveView;
 use crate::features::metrics::content::{MetricsView, metrics_of};
+use crate::features::opening::{self, Invitations};
 use crate::features::spacetime::view::PickedView;
 use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
-use crate::features::tour::announcement::announcement;
-use raft_lab::LessonPosition;
 use raft_lab::command::Facts;
-use raft_lab::modes::opening::invitations::Invitations;
-use raft_lab::modes::practice::{Round, RoundView};
 use raft_lab::narration::notices::Notice;
 use raft_lab::playback::clock::Speed;
 use raft_lab::story::caption::Caption;
 use raft_lab::story::feed::FeedView;
+use std::mem::discriminant;
 use std::rc::Rc;
 
 /// Minimum time between two updates of the table view while the run plays.
@@ -44,8 +44,7 @@ pub(crate) struct ViewState {
     /// Length of the clip that is being recorded, in seconds.
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
-    pub(crate) lesson: Option<LessonPosition>,
-    pub(crate) round: Option<RoundView>,
+    pub(crate) lesson: Option<LessonPanel>,
     task: Option<TaskState>,
     actions: usize,
     pub(crate) live: Option<LiveView>,
@@ -54,15 +53,6 @@ pub(crate) struct ViewState {
     /// Latest sentence of the narration for screen readers.
     pub(crate) narration: String,
     pub(crate) times: UpdateTimes,
-}
-
-/// When any of this changes, the panel returns to the challenge's task.
-#[derive(Clone, Copy, Debug, PartialEq)]
-struct TaskState {
-    number: Option<usize>,
-    hints: usize,
-    is_demo: bool,
-    is_solved: bool,
 }
 
 /// The time at which the table last changed, in milliseconds. Any two values compare as equal,
@@ -89,12 +79,7 @@ fn reuse<T: PartialEq>(old: &Rc<T>, new: T) -> Rc<T> {
 
 impl App {
     fn follow_task(&mut self) -> Option<TaskState> {
-        let task = self.lab.modes().challenge().map(|game| TaskState {
-            number: game.number(),
-            hints: game.hints(),
-            is_demo: game.is_demo(),
-            is_solved: game.is_solved(),
-        });
+        let task = TaskState::of(&self.lab);
         if task != self.shown.task {
             self.layout.home_tab = if task.is_some() { Panel::Task } else { Panel::Feed };
             self.layout.close_panel();
@@ -160,7 +145,7 @@ impl App {
                 ..self.lab.facts()
             },
             notice: self.lab.notice().cloned(),
-            invitations: self.lab.modes().opening.invitations(self.lab.history()),
+            invitations: opening::invitations(&self.lab),
             clip: self
                 .sharing
                 .export
@@ -168,8 +153,7 @@ impl App {
                 .as_ref()
                 .map(crate::features::share::clip::Clip::seconds),
             last: last_typed(self.lab.cluster()),
-            lesson: self.lab.lesson_position(),
-            round: self.lab.modes().practice().map(Round::view),
+            lesson: LessonPanel::of(&self.lab),
             task,
             actions,
             live: self.live.view_data(&self.lab),
@@ -184,7 +168,7 @@ impl App {
             shown.table = reuse(&old.table, table(self.lab.cluster()));
             shown.times.table = now;
         }
-        if old.lesson.is_some() != shown.lesson.is_some() {
+        if old.lesson.as_ref().map(discriminant) != shown.lesson.as_ref().map(discriminant) {
             shown.narration.clear();
         }
         if self.preferences.narration_on
@@ -196,13 +180,12 @@ impl App {
         {
             shown.narration = sentence;
         }
-        let lesson = self.lab.modes().chapter().zip(shown.lesson.as_ref());
-        if let Some((chapter, at)) = lesson {
-            shown.narration = announcement(chapter, at);
-        } else if shown.round.as_ref().is_some_and(|round| !round.is_watching) {
-            shown.narration.clear();
-        } else if let Some(answer) = self.lab.modes().given.result(self.lab.history()) {
-            shown.narration = answer.says;
+        let of_panel = shown
+            .lesson
+            .as_ref()
+            .and_then(|panel| panel.announcement(&self.lab));
+        if let Some(announcement) = of_panel.or_else(|| self.lab.announcement()) {
+            shown.narration = announcement;
         }
         let has_new_rule =
             self.layout.shows(Panel::Rules) && self.panels.rules.follow(&self.lab, shown.caption.event);

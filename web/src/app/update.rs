@@ -5,6 +5,7 @@ use crate::browser::{self, locale};
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
 use crate::features::layout::is_compact;
+use crate::features::live::state as live;
 use crate::features::members::state as members;
 use crate::features::request::{Reply, Request};
 use crate::features::settings::state as settings;
@@ -16,7 +17,7 @@ use crate::features::{opening, pointer, preferences, side_panel};
 use crate::i18n::Language;
 use crate::stage::Stage;
 use raft_lab::command::search::Choice;
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 
 impl App {
     pub(super) fn handle(&mut self, msg: Msg) -> Reply {
@@ -170,9 +171,7 @@ impl App {
                 runs.autosave.changed(lab);
             }
             Request::ShowAll => opening::end(lab),
-            Request::Sentence(number) => {
-                lab.change(|parts, modes| modes.opening.go_to_sentence(parts, number));
-            }
+            Request::Sentence(number) => opening::go_to_sentence(number, lab),
             Request::Play(play) => lab.play(play),
             Request::SeekEvent(event) => {
                 lab.seek_event(event);
@@ -218,7 +217,7 @@ impl App {
         if self.runs.is_loading() {
             self.runs.cancel(&mut self.lab);
         }
-        self.lab.change(|_, modes| modes.real.cancel_incident());
+        live::cancel_incident(&mut self.lab);
         if self.lab.notice().is_none() {
             self.controls.scenes.close_hint();
         }

@@ -9,7 +9,6 @@ use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::view::violation_line;
-use crate::features::invariants::content::InvariantsView;
 use crate::features::invariants::view::rule_off;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::live::view::{LiveBanner, LiveView};
@@ -18,7 +17,6 @@ use crate::features::menu::texts as menu_texts;
 use crate::features::opening::view as opening;
 use crate::features::page::Page;
 use crate::features::paper::state as paper;
-use crate::features::practice::view as practice;
 use crate::features::present::state as present;
 use crate::features::remedy::{continue_button, remedy};
 use crate::features::request::Request;
@@ -32,14 +30,14 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
 use crate::features::tour::view::Press;
-use crate::features::tour::view::Section;
 use crate::i18n::{self, language};
 use crate::ui::icons::Icon;
 use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
+use raft_lab::conditions::deviations::Deviations;
 use raft_lab::history::compare::Side;
-use raft_lab::modes::real::Moment;
+use raft_lab::modes::presentation::Section;
 use raft_lab::story::why::Question;
 use yew::prelude::*;
 
@@ -72,13 +70,13 @@ impl App {
                 crate::ui::widgets::focus(&first);
             }
         };
-        let onclick = (self.lab.modes().challenge().is_some())
-            .then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));
+        let onclick =
+            (self.has_task()).then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));
         html! {
             <div class="app" {onclick} key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
                  data-size={self.lab.cluster().nodes().to_string()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={tour::in_chapter(&self.lab).then_some("true")}
-                 data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.controls_real_cluster().then_some("true")}
+                 data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
                  data-newcomer={self.is_newcomer().then_some("true")} data-tries={tour::in_exercise(&self.lab).then_some("true")} data-slides={self.layout.slides.then_some("true")}>
                 if !self.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
@@ -189,12 +187,6 @@ impl App {
         }
     }
 
-    /// Returns `true` if the user's actions are applied to a real cluster, not to a simulation.
-    fn controls_real_cluster(&self) -> bool {
-        let live = self.shown.live.as_ref();
-        live.is_some_and(|live| live.acts && live.moment == Moment::Present)
-    }
-
     fn live_banner(&self, ctx: &Context<Self>, view: &LiveView) -> Html {
         let link = ctx.link();
         html! {
@@ -203,43 +195,32 @@ impl App {
         }
     }
 
-    /// Renders the text of a chapter, a challenge or a gallery card below the stage.
+    /// Renders the panel of the open lesson, below the stage.
     fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
-        let page = &self.page(ctx);
-        if let Some(round) = &self.shown.round {
-            return Some(practice::view(
-                round,
-                &self.shown.caption,
-                &self.lessons.tour.onpress(),
-            ));
-        }
-        if self.lab.modes().challenge().is_some() {
-            return challenge::view(page, self.shown.lesson.as_ref()?, &self.lessons.tour.onpress());
-        }
-        self.lessons
-            .tour
-            .view(page, self.shown.lesson.as_ref()?, present::leave_button)
+        (self.shown.lesson.as_ref()?).view(&self.page(ctx), &self.shown.caption, &self.lessons.tour)
     }
 
+    /// Renders the line that says how this Raft differs from the paper's.
     fn rules_off(&self, onenable: Option<&Callback<MouseEvent>>) -> Html {
-        let InvariantsView { off, edited, .. } = &*self.shown.invariants;
-        if !edited.is_empty() {
-            return html! { <p class="rule-off" data-rewritten="">{ rules_texts::rewritten(edited) }</p> };
+        let Deviations { switches, edits } = &self.shown.invariants.deviations;
+        let off = switches.iter().map(|switch| rule_off(switch, onenable));
+        if edits.is_empty() {
+            return off
+                .map(|line| html! { <p class="rule-off">{ line }</p> })
+                .collect();
         }
-        let off = off.iter();
-        off.map(|mutant| html! { <p class="rule-off" key={mutant.name}>{ rule_off(mutant, onenable) }</p> })
-            .collect()
+        let off = off.take(1).map(|line| html! { <>{ " " }{ line }</> });
+        html! { <p class="rule-off" data-rewritten="">{ rules_texts::rewritten(edits) }{ for off }</p> }
     }
 
     /// Returns a callback that replays the run with all rules enabled. Returns `None` if no rule is disabled,
     /// in a presentation, and for lessons and gallery cards, whose runs need the disabled rule.
     pub(super) fn onenable(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
-        let off = self.shown.invariants.off.clone();
-        if off.is_empty() || self.layout.slides || self.lab.is_in_lesson() {
+        let deviations = &self.shown.invariants.deviations;
+        if deviations.switches.is_empty() || self.layout.slides || self.lab.is_in_lesson() {
             return None;
         }
-        let mut settings = self.lab.cluster().settings().clone();
-        off.iter().for_each(|mutant| mutant.switch_on(&mut settings));
+        let settings = deviations.without_switches(self.lab.cluster().settings().clone());
         let onclick =
             move |_: MouseEvent| Msg::Settings(settings::Msg::PlayAgain(Box::new(settings.clone())));
         Some(ctx.link().callback(onclick))

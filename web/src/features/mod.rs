@@ -17,6 +17,7 @@ pub mod inspector;
 pub mod invariants;
 pub mod layout;
 pub mod legend;
+pub mod lessons;
 pub mod live;
 pub mod members;
 pub mod menu;

@@ -29,7 +29,7 @@ use crate::stage::texts;
 use crate::stage::{browser_now, hues};
 use crate::ui::geometry::Rect;
 use raft_lab::Selection;
-use raft_lab::modes::chapter::focus::{Focus, Note};
+use raft_lab::modes::focus::{Focus, Note};
 use raft_lessons::Sign;
 use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, given};
 use std::collections::BTreeMap;

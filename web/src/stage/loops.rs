@@ -7,7 +7,7 @@ use crate::stage::outline::{around, path};
 use crate::stage::scene::hue;
 use crate::stage::svg::{add, clear, set, set_flag, set_number};
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::modes::chapter::focus::Loop;
+use raft_lab::modes::focus::Loop;
 use raft_sim::NodeId;
 use web_sys::Element;
 

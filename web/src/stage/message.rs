@@ -12,7 +12,7 @@ use crate::stage::scene::{MessageMark, Payload, Scene, Shape, hue};
 use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, visible_label};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use raft_lessons::Sign;
 use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind};
 use std::collections::BTreeMap;

@@ -39,7 +39,7 @@ use crate::stage::wall::WallSvg;
 use crate::ui::geometry::{Line, Point, Rect, Size};
 use raft_lab::Selection;
 use raft_lab::history::Wall;
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, MessageId, NodeId, Role, Running};
 use std::collections::BTreeMap;

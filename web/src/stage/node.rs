@@ -10,7 +10,7 @@ use crate::stage::svg::{
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, decimal, push_decimal};
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;

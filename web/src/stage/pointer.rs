@@ -3,7 +3,7 @@
 
 use crate::ui::geometry::Point;
 use raft_lab::Selection;
-use raft_lab::modes::given::Proof;
+use raft_lab::modes::proof::Proof;
 use raft_sim::{Endpoint, Index, MessageId, NodeId};
 use web_sys::Element;
 

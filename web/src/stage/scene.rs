@@ -20,7 +20,7 @@ pub use raft_lab::topology::links::{Cut, LinkMark, links};
 pub use raft_lab::topology::membership::{Membership, authority};
 
 use raft_lab::format::hundredths;
-use raft_lab::modes::given::Answers;
+use raft_lab::modes::proof::Answers;
 use raft_lab::story::lines::Repair;
 use raft_lab::topology::membership::has_been_member;
 use raft_sim::kv::Answer;

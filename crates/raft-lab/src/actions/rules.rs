@@ -2,8 +2,8 @@
 
 use crate::Lab;
 use crate::actions::replay::replay_with;
+use crate::conditions::deviations::Deviations;
 use crate::conditions::edit_action;
-use raft_sim::Rules;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::mutants::Mutant;
 
@@ -24,23 +24,31 @@ pub fn rewrite(lab: &mut Lab, edit: &Expression) {
     if !can_change_rules(lab) || current(lab, edit.rule()).is_same_as(edit) {
         return;
     }
-    let mut settings = lab.cluster().settings().clone();
-    let has_switch_off = std::mem::replace(&mut settings.rules, Rules::ALL) != Rules::ALL;
-    let is_found = lab.modes().rewritten.finding(lab.history()).is_some();
-    if has_switch_off || is_found {
-        let others: Vec<_> = lab
-            .cluster()
-            .edits()
-            .filter(|other| other.rule() != edit.rule())
-            .map(edit_action)
-            .collect();
-        lab.begin_with(settings, lab.cluster().seed(), false);
-        lab.act_all(others);
-        lab.dismiss();
+    let mut others = Deviations::of(lab.cluster());
+    others.edits.retain(|other| other.rule() != edit.rule());
+    if !others.switches.is_empty() || lab.modes().rewritten.finding(lab.history()).is_some() {
+        begin_with_edits(lab, &others);
     }
     if !current(lab, edit.rule()).is_same_as(edit) {
         lab.act(edit_action(edit));
     }
+}
+
+/// Returns the edits for a search, which knows no switches. A run in which one is off is started anew with it on, so
+/// that the verdict is about the Raft in sight.
+pub fn edits_to_test(lab: &mut Lab) -> Vec<Expression> {
+    let deviations = Deviations::of(lab.cluster());
+    if !deviations.switches.is_empty() && !deviations.edits.is_empty() && can_change_rules(lab) {
+        begin_with_edits(lab, &deviations);
+    }
+    deviations.edits
+}
+
+fn begin_with_edits(lab: &mut Lab, deviations: &Deviations) {
+    let settings = deviations.without_switches(lab.cluster().settings().clone());
+    lab.begin_with(settings, lab.cluster().seed(), false);
+    lab.act_all(deviations.edits.iter().map(edit_action));
+    lab.dismiss();
 }
 
 /// Replays the run with a switch on or off.

@@ -2,8 +2,8 @@
 
 use crate::Lab;
 use crate::command::{Allowed, MemberFacts, RealFacts};
+use crate::modes::drawing::AbsenceReason;
 use crate::modes::given;
-use crate::modes::real::AbsenceReason;
 use crate::playback::clock::Speed;
 use crate::selection::messages::in_flight;
 use crate::topology::islands::islands;

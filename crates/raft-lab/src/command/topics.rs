@@ -2,9 +2,9 @@
 
 use crate::command::Command;
 use crate::i18n::{self, language};
+use crate::modes::LISTED;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour;
-use crate::modes::practice::texts::{PRACTICE, SUMMARY};
 use raft_lessons::{Caption, Card, Piece, TOUR};
 
 /// A lesson, with its texts in the page's language.
@@ -64,13 +64,13 @@ pub fn topics(cards: &[Card]) -> Vec<Topic> {
         }
         topics.push(topic);
     }
-    topics.push(Topic {
+    topics.extend(LISTED.map(|listing| Topic {
         section: Command::Challenges,
-        address: "practice".to_owned(),
-        title: PRACTICE.into(),
-        summary: SUMMARY.into(),
-        keywords: "practice exercise quiz exam übung klausur".to_owned(),
-    });
+        address: listing.address.to_owned(),
+        title: listing.title.into(),
+        summary: listing.summary.into(),
+        keywords: listing.keywords.to_owned(),
+    }));
     for challenge in (0..CHALLENGES.len()).filter_map(challenge::built_in) {
         let texts = [&challenge.title, &challenge.task];
         topics.push(Topic::new(

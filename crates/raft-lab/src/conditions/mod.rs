@@ -2,6 +2,7 @@
 //! actions, such as cutting a link or stopping a node, are not copied.
 
 pub mod default_run;
+pub mod deviations;
 pub mod presets;
 pub mod rule;
 pub(crate) mod split;

@@ -12,11 +12,11 @@ use raft_sim::{Action, NodeId, Observed};
 impl Lab {
     /// Returns the kinds of actions that the user may perform.
     pub fn allowed(&self) -> Allowed {
-        self.modes.current(self.history()).allowed(self.cluster())
+        self.mode().allowed(self.cluster())
     }
 
     pub(crate) fn refusal(&self, action: &Action) -> Option<String> {
-        self.modes.current(self.history()).refusal(self.run(), action)
+        self.mode().refusal(self.run(), action)
     }
 
     /// Performs an action at the current instant. If the run already continues after that instant, this

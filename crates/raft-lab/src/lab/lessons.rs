@@ -8,11 +8,9 @@ mod tests;
 use crate::lab::Lab;
 use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
-use crate::modes::chapter::focus::Focus;
 use crate::modes::chapter::{OpenChapter, Source};
-use crate::modes::practice::{Button, Plan, Round};
-use crate::modes::{OpenLesson, hand_over};
-use crate::parts::Parts;
+use crate::modes::focus::Focus;
+use crate::modes::{Button, OpenLesson, hand_over};
 use crate::texts;
 use raft_lessons::{Challenge, Chapter, Progress, Verdict};
 use raft_sim::{Instant, Run};
@@ -61,24 +59,6 @@ impl Lab {
     pub fn begin_challenge(&mut self, challenge: Challenge, number: Option<usize>) {
         self.change(|parts, modes| {
             modes.open(Game::begin(parts, challenge, number).map(OpenLesson::Challenge));
-        });
-    }
-
-    /// Opens a round of practice, as far as its [`Round::progress`] says.
-    pub fn begin_practice(&mut self, plan: Plan, progress: &str) {
-        self.change(|parts, modes| {
-            modes.open(Some(OpenLesson::Practice(Box::new(Round::begin(
-                parts, plan, progress,
-            )))));
-        });
-    }
-
-    /// Presses a button of the open round of practice.
-    pub fn practise(&mut self, button: Button) {
-        self.change(|parts, modes| {
-            if let Some(OpenLesson::Practice(round)) = &mut modes.lesson {
-                round.press(parts, button);
-            }
         });
     }
 
@@ -153,51 +133,39 @@ impl Lab {
         })
     }
 
-    /// Presses a button of the open chapter or card, or else of the open challenge.
-    fn press(
-        &mut self,
-        in_chapter: &mut dyn FnMut(&mut OpenChapter, &mut Parts),
-        in_game: fn(&mut Game, &mut Parts),
-    ) {
-        self.change(|parts, modes| match &mut modes.lesson {
-            Some(OpenLesson::Chapter(chapter)) => in_chapter(chapter, parts),
-            Some(OpenLesson::Card(card)) => card.in_chapter(parts, in_chapter),
-            Some(OpenLesson::Challenge(game)) => in_game(game, parts),
-            _ => {}
-        });
+    fn press(&mut self, button: Button) -> bool {
+        self.change(|parts, modes| modes.current_mut(&parts.history).press(parts, button))
     }
 
     /// Goes to the end of the step, or to the next one. Returns `true` if the last step is already complete.
     pub fn go_on(&mut self) -> bool {
-        let mut has_ended = false;
-        self.press(&mut |chapter, parts| has_ended = chapter.go_on(parts), |_, _| {});
-        has_ended
+        self.press(Button::GoOn)
     }
 
     pub fn go_back(&mut self) {
-        self.press(&mut OpenChapter::go_back, |_, _| {});
+        self.press(Button::GoBack);
     }
 
     pub fn undo(&mut self) {
-        self.press(&mut |_, _| {}, Game::undo);
+        self.press(Button::Undo);
     }
 
     /// Restarts the current step of the chapter, or the challenge.
     pub fn try_again(&mut self) {
-        self.press(&mut OpenChapter::try_again, Game::try_again);
+        self.press(Button::TryAgain);
     }
 
-    /// Performs the exercise or solves the challenge, to show the user how.
+    /// Plays the solution of the exercise, the challenge or the question.
     pub fn show_solution(&mut self) {
-        self.press(&mut OpenChapter::show_solution, Game::show_solution);
+        self.press(Button::ShowSolution);
     }
 
     /// Shows the next hint.
     pub fn hint(&mut self) {
-        self.press(&mut |chapter, _| chapter.hint(), |game, _| game.hint());
+        self.press(Button::Hint);
     }
 
     pub fn guess(&mut self, answer: usize) {
-        self.press(&mut |chapter, parts| chapter.guess(parts, answer), |_, _| {});
+        self.press(Button::Guess(answer));
     }
 }

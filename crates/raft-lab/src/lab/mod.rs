@@ -11,8 +11,11 @@ use crate::command::Facts;
 use crate::conditions::default_run;
 use crate::history::History;
 use crate::history::branches::Branches;
-use crate::modes::Modes;
-use crate::modes::chapter::focus::Focus;
+use crate::modes::drawing::Drawing;
+use crate::modes::focus::Focus;
+use crate::modes::presentation::{Presentation, Progress};
+use crate::modes::proof::Proof;
+use crate::modes::{Mode, Modes};
 use crate::narration::Narration;
 use crate::narration::notices::{Notice, Offer};
 use crate::parts::Parts;
@@ -60,9 +63,8 @@ impl Lab {
         let is_new_run = parts.history.take_is_new_run();
         if is_new_run {
             parts.playback.zoom_out();
-            self.modes.rewritten.judge(parts.history.run());
         }
-        self.modes.follow(parts);
+        self.modes.follow(parts, is_new_run);
         parts.history.sync_compared_run();
         parts.narration.follow(parts.history.run(), is_new_run);
         parts.playback.follow(parts.history.now(), parts.history.end());
@@ -148,15 +150,47 @@ impl Lab {
         Facts::of(self, self.selection().and_then(Selection::node))
     }
 
+    fn mode(&self) -> &dyn Mode {
+        self.modes.current(self.history())
+    }
+
     /// Returns the sentence under the stage.
     pub fn caption(&self) -> Caption {
         let story = self.narration().caption(self.cluster());
-        self.modes.current(self.history()).caption(self.history(), story)
+        self.mode().caption(self.history(), story)
+    }
+
+    /// Returns what a screen reader says in place of the story.
+    pub fn announcement(&self) -> Option<String> {
+        self.mode().announcement(self.history())
     }
 
     /// Returns what the stage emphasises.
     pub fn focus(&self) -> Focus {
-        self.modes.current(self.history()).focus(self.cluster())
+        self.mode().focus(self.cluster())
+    }
+
+    pub fn drawing(&self) -> Drawing {
+        self.mode().drawing(&self.parts)
+    }
+
+    pub fn presentation(&self) -> Presentation {
+        self.mode().presentation()
+    }
+
+    /// Returns the address of the open lesson, without the `#`.
+    pub fn address(&self) -> Option<String> {
+        self.mode().address()
+    }
+
+    /// Returns what the browser stores for the open lesson.
+    pub fn progress(&self) -> Option<Progress> {
+        self.mode().progress()
+    }
+
+    /// Plays the proof of an answer on the board.
+    pub fn prove(&mut self, proof: Proof) {
+        self.change(|parts, modes| modes.current_mut(&parts.history).prove(parts, proof));
     }
 
     /// Returns the feed of the branch that the panels show.

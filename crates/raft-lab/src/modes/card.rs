@@ -6,9 +6,11 @@
 pub use raft_lessons::{Card, DisabledRule};
 
 use crate::history::branches::switch::Acted;
-use crate::modes::Mode;
-use crate::modes::chapter::focus::{Focus, Note};
 use crate::modes::chapter::{OpenChapter, Source};
+use crate::modes::drawing::Drawing;
+use crate::modes::focus::{Focus, Note};
+use crate::modes::presentation::{Presentation, Section};
+use crate::modes::{Button, Mode};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use raft_lessons::Progress;
@@ -44,31 +46,6 @@ impl OpenCard {
 
     pub(super) const fn chapter(&self) -> &OpenChapter {
         &self.chapter
-    }
-
-    /// Changes the chapter, and then turns to the card's other run if the new step belongs to it.
-    pub(crate) fn in_chapter(
-        &mut self,
-        parts: &mut Parts,
-        change: &mut dyn FnMut(&mut OpenChapter, &mut Parts),
-    ) {
-        let was_last = self.chapter.guide().is_last();
-        change(&mut self.chapter, parts);
-        let guide = self.chapter.guide();
-        if guide.is_last() != was_last
-            && let Some(other) = Self::begin(parts, Rc::clone(&self.card), guide.current())
-        {
-            *self = other;
-        }
-    }
-
-    /// Returns the address of the card, without the `#`. It names the step, except for the first one.
-    pub fn address(&self) -> String {
-        let (name, guide) = (&self.card.name, self.chapter.guide());
-        match guide.current() {
-            0 => format!("gallery/{name}"),
-            _ => format!("gallery/{name}/{}", guide.stop().name),
-        }
     }
 
     /// Returns `true` until the last bet is decided. A marked violation would give it away.
@@ -111,6 +88,42 @@ impl Mode for OpenCard {
             ..loss
         }));
         focus
+    }
+
+    fn drawing(&self, _: &Parts) -> Drawing {
+        Drawing {
+            hides_violations: self.has_open_bet(),
+            ..Drawing::default()
+        }
+    }
+
+    fn presentation(&self) -> Presentation {
+        Presentation {
+            section: Section::Gallery,
+            ..self.chapter.presentation()
+        }
+    }
+
+    /// Turns to the card's other run if the new step belongs to it.
+    fn press(&mut self, parts: &mut Parts, button: Button) -> bool {
+        let was_last = self.chapter.guide().is_last();
+        let has_ended = self.chapter.press(parts, button);
+        let guide = self.chapter.guide();
+        if guide.is_last() != was_last
+            && let Some(other) = Self::begin(parts, Rc::clone(&self.card), guide.current())
+        {
+            *self = other;
+        }
+        has_ended
+    }
+
+    /// It names the step, except for the first one.
+    fn address(&self) -> Option<String> {
+        let (name, guide) = (&self.card.name, self.chapter.guide());
+        Some(match guide.current() {
+            0 => format!("gallery/{name}"),
+            _ => format!("gallery/{name}/{}", guide.stop().name),
+        })
     }
 }
 

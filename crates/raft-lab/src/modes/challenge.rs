@@ -9,9 +9,10 @@ use crate::format::sentence;
 use crate::history::branches::INACTIVE_BRANCH_CHECKPOINTS;
 use crate::history::branches::switch::Acted;
 use crate::i18n::{Text, language};
-use crate::modes::Mode;
 use crate::modes::allowed::Allowed;
-use crate::modes::chapter::focus::Focus;
+use crate::modes::focus::Focus;
+use crate::modes::presentation::{Panel, Presentation, Progress, Section};
+use crate::modes::{Button, Mode};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
@@ -139,11 +140,6 @@ impl Game {
         self.attempt.loss
     }
 
-    pub(super) fn address(&self) -> Option<String> {
-        self.number
-            .map(|_| format!("challenge/{}", self.challenge().name))
-    }
-
     /// Returns the moves up to the current place.
     pub fn moves<'a>(&self, run: &'a Run) -> &'a [Stamped] {
         let made = self.referee.begins().actions..run.place().actions;
@@ -165,12 +161,8 @@ impl Game {
         ))
     }
 
-    pub(crate) fn hint(&mut self) {
-        self.hints = (self.hints + 1).min(self.challenge().hints.len());
-    }
-
     /// Takes back the last move, or the time that has run since the last pause.
-    pub(crate) fn undo(&mut self, parts: &mut Parts) {
+    fn undo(&mut self, parts: &mut Parts) {
         let run = parts.history.run_mut();
         let (start, here) = (self.referee.begins(), run.place());
         if self.is_demo() || here <= start {
@@ -189,7 +181,7 @@ impl Game {
     }
 
     /// Returns to the start. The player's moves stay as a branch, because this run would repeat them.
-    pub(crate) fn try_again(&mut self, parts: &mut Parts) {
+    fn try_again(&mut self, parts: &mut Parts) {
         let (run, start) = (parts.history.run_mut(), self.referee.begins());
         let has_moved = !self.is_demo() && run.actions().len() > start.actions;
         let attempt = has_moved.then(|| run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
@@ -204,7 +196,7 @@ impl Game {
     }
 
     /// Makes the built-in solution the future of the run, and begins to play it.
-    pub(crate) fn show_solution(&mut self, parts: &mut Parts) {
+    fn show_solution(&mut self, parts: &mut Parts) {
         if self.challenge().solution.is_empty() {
             return;
         }
@@ -340,6 +332,38 @@ impl Mode for Game {
             let goes_on = self.advance(run, to, parts.playback.speed() == Speed::AUTO);
             parts.playback.play(goes_on);
         }
+    }
+
+    fn presentation(&self) -> Presentation {
+        Presentation {
+            section: Section::Challenge,
+            panel: Panel::Task,
+            ..Presentation::default()
+        }
+    }
+
+    fn press(&mut self, parts: &mut Parts, button: Button) -> bool {
+        match button {
+            Button::Undo => self.undo(parts),
+            Button::TryAgain => self.try_again(parts),
+            Button::ShowSolution => self.show_solution(parts),
+            Button::Hint => self.hints = (self.hints + 1).min(self.challenge().hints.len()),
+            Button::GoOn | Button::GoBack | Button::Guess(_) => {}
+        }
+        false
+    }
+
+    fn address(&self) -> Option<String> {
+        self.number
+            .map(|_| format!("challenge/{}", self.challenge().name))
+    }
+
+    fn progress(&self) -> Option<Progress> {
+        let Verdict::Solved { moves, .. } = self.referee.verdict() else {
+            return None;
+        };
+        let challenge = self.challenge().name.clone();
+        (!self.is_demo()).then_some(Progress::Solved { challenge, moves })
     }
 }
 

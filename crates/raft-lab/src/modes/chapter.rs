@@ -1,19 +1,19 @@
 //! A chapter of the tour, or a user's own: one sentence for each step. The code calls a step a `stop`, like the files.
 
-pub mod focus;
 mod step_pace;
 pub mod tour;
 
 use crate::history::branches::switch::Acted;
 use crate::i18n::language;
-use crate::modes::Mode;
-use crate::modes::chapter::focus::Focus;
 use crate::modes::chapter::step_pace::StepPace;
+use crate::modes::focus::Focus;
+use crate::modes::presentation::{self, Panel, Presentation, Section};
+use crate::modes::{Button, Mode};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::texts;
-use raft_lessons::{Chapter, Guide, GuideError, Progress};
+use raft_lessons::{Chapter, Guide, GuideError, LessonAction, Progress};
 use raft_sim::{Action, Cluster, Run};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,17 +89,8 @@ impl OpenChapter {
         self.is_shown && self.guide.progress() == Progress::Tries
     }
 
-    pub(super) fn address(&self) -> Option<String> {
-        let (chapter, stop) = (&self.guide.chapter().name, &self.guide.stop().name);
-        self.number().map(|_| format!("tour/{chapter}/{stop}"))
-    }
-
-    pub(crate) const fn hint(&mut self) {
-        self.is_hint_shown = true;
-    }
-
     /// Stores the user's answer to a question and continues the run.
-    pub(crate) fn guess(&mut self, parts: &mut Parts, answer: usize) {
+    fn guess(&mut self, parts: &mut Parts, answer: usize) {
         if self.guide.progress() != Progress::Done {
             self.guessed = Some(answer);
             parts.playback.play(true);
@@ -108,7 +99,7 @@ impl OpenChapter {
 
     /// Skips to the end of the current step, or to the next step if this one is complete. Does nothing during
     /// an exercise, unless its solution is playing. Returns `true` if the last step is already complete.
-    pub(crate) fn go_on(&mut self, parts: &mut Parts) -> bool {
+    fn go_on(&mut self, parts: &mut Parts) -> bool {
         let run = parts.history.run_mut();
         let has_moved = match self.guide.progress() {
             Progress::Tries if !std::mem::take(&mut self.is_shown) => return false,
@@ -133,7 +124,7 @@ impl OpenChapter {
     }
 
     /// Plays the previous step again. Its sentence would not be true of a picture that stands at its beginning.
-    pub(crate) fn go_back(&mut self, parts: &mut Parts) {
+    fn go_back(&mut self, parts: &mut Parts) {
         if self.guide.stop().starts_over() {
             parts.history.mark_new_run();
         }
@@ -142,14 +133,14 @@ impl OpenChapter {
         self.begin_step(parts);
     }
 
-    pub(crate) fn try_again(&mut self, parts: &mut Parts) {
+    fn try_again(&mut self, parts: &mut Parts) {
         parts.narration.dismiss();
         self.guide.replay(parts.history.run_mut());
         self.begin_step(parts);
     }
 
     /// Performs the exercise, to show the user how.
-    pub(crate) fn show_solution(&mut self, parts: &mut Parts) {
+    fn show_solution(&mut self, parts: &mut Parts) {
         let shown = self.guide.show(parts.history.run_mut());
         self.after_jump(parts);
         self.is_shown = shown
@@ -215,5 +206,44 @@ impl Mode for OpenChapter {
 
     fn focus(&self, cluster: &Cluster) -> Focus {
         Focus::of(&self.guide, cluster, self.source)
+    }
+
+    /// The command field has its place in all steps if one exercise needs it.
+    fn presentation(&self) -> Presentation {
+        let exercises = self
+            .guide
+            .chapter()
+            .stops
+            .iter()
+            .filter_map(|stop| stop.exercise.as_ref());
+        let mut solutions = exercises.flat_map(|exercise| &exercise.shown);
+        Presentation {
+            section: Section::Tour,
+            panel: Panel::Steps,
+            hides_command_field: !solutions.any(|action| matches!(action, LessonAction::Submit(..))),
+            shares_address: false,
+        }
+    }
+
+    fn press(&mut self, parts: &mut Parts, button: Button) -> bool {
+        match button {
+            Button::GoOn => return self.go_on(parts),
+            Button::GoBack => self.go_back(parts),
+            Button::TryAgain => self.try_again(parts),
+            Button::ShowSolution => self.show_solution(parts),
+            Button::Hint => self.is_hint_shown = true,
+            Button::Guess(answer) => self.guess(parts, answer),
+            Button::Undo => {}
+        }
+        false
+    }
+
+    fn address(&self) -> Option<String> {
+        let (chapter, stop) = (&self.guide.chapter().name, &self.guide.stop().name);
+        self.number().map(|_| format!("tour/{chapter}/{stop}"))
+    }
+
+    fn progress(&self) -> Option<presentation::Progress> {
+        self.number().map(|_| presentation::Progress::TourStep)
     }
 }

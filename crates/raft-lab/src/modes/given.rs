@@ -4,86 +4,27 @@
 mod tests;
 pub mod texts;
 
+use crate::conditions::deviations::Deviations;
+use crate::conditions::past_actions;
 use crate::format::decoded;
 use crate::history::History;
 use crate::history::branches::BranchId;
 use crate::history::branches::switch::Acted;
+use crate::modes::drawing::Drawing;
+use crate::modes::proof::{Answers, Proof};
 use crate::modes::{Mode, play_paced};
 use crate::narration::notices::Offer;
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::NoScript;
 use crate::story::caption::Caption;
-use raft_sim::given::{self, Candidate, NoProof, Table, TableError};
-use raft_sim::{Action, Cluster, Index, Instant, LogId, NodeId, Observed, Run, Stamp, Term};
+use raft_sim::given::{self, Candidate, Table, TableError};
+use raft_sim::{Action, Instant, LogId, Observed, Run, Stamp, Stamped};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
     Winners,
     Safe,
-}
-
-/// Each answer is `None` until it is asked for.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Answers {
-    pub candidates: Option<Vec<Candidate>>,
-    /// The terms of the safe entries, from index 1.
-    pub safe: Option<Vec<Term>>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Proof {
-    Election(NodeId),
-    /// The loss of the entry that this node has at this index.
-    Loss(NodeId, Index),
-}
-
-impl Proof {
-    /// Plays the proof to its end, and rewinds it. Shows an error if that fails.
-    pub(crate) fn play(self, table: &Table, parts: &mut Parts) -> Option<Run> {
-        let proved = match self {
-            Self::Election(node) => given::prove_election(table, node),
-            Self::Loss(node, index) => given::prove_loss(table, node, index),
-        };
-        if proved.as_ref().is_err_and(|why| *why == NoProof::Failed) {
-            parts.narration.show_error(texts::PROOF_FAILED.now());
-        }
-        let mut run = proved.ok()?;
-        run.seek(Instant::ZERO);
-        Some(run)
-    }
-
-    /// Returns the entry whose loss it shows.
-    pub(crate) fn entry(self, table: &Table) -> Option<LogId> {
-        let Self::Loss(node, index) = self else {
-            return None;
-        };
-        let (_, row) = table.nodes().find(|(other, _)| *other == node)?;
-        let (_, &term) = (1..).zip(&row.terms).find(|(at, _)| *at == index.0)?;
-        Some(LogId { term, index })
-    }
-
-    /// Returns its result at its end. The story tells most of what comes before.
-    pub(crate) fn caption(self, table: &Table, cluster: &Cluster, end: Instant) -> Option<Caption> {
-        let leader = cluster.leader();
-        let (says, why) = match self {
-            // The story would tell only how the links are cut, and not what for.
-            _ if cluster.links().any(|link| link.cut) => {
-                leader.map_or_else(texts::leader_fails, texts::leads_briefly)
-            }
-            _ if end != cluster.now() => return None,
-            Self::Election(node) if leader == Some(node) => texts::has_won(node),
-            Self::Election(node) => {
-                texts::has_lost(given::candidates(table).iter().find(|one| one.node == node)?)
-            }
-            Self::Loss(..) => texts::is_lost(table, self.entry(table)?, leader?),
-        };
-        Some(Caption {
-            says,
-            why,
-            ..Caption::default()
-        })
-    }
 }
 
 #[derive(Debug, Default)]
@@ -101,9 +42,11 @@ struct Asked {
     questions: Vec<Question>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct ProofBranch {
     proof: Proof,
+    /// Those of the table to which it leads back. The proof itself runs the paper's Raft.
+    deviations: Deviations,
     id: BranchId,
     /// The run has more actions once the user has acted in it.
     actions: usize,
@@ -115,9 +58,18 @@ pub fn origin(history: &History) -> Option<&Table> {
     history.cluster().given().filter(|_| !history.is_in_lesson())
 }
 
-/// Returns `true` if the cluster in sight is the untouched table.
+/// Returns `true` if these actions only give a table, and rewrite rules before anything happens.
+fn only_set_up(actions: &[Stamped]) -> bool {
+    let is_early_edit =
+        |done: &Stamped| done.stamp.at == Instant::ZERO && matches!(done.action, Action::EditRule { .. });
+    actions
+        .split_first()
+        .is_some_and(|(_, rest)| rest.iter().all(is_early_edit))
+}
+
+/// Returns `true` if the cluster in sight is the untouched table. Its rules may differ from the paper's.
 pub fn is_at_table(history: &History) -> bool {
-    origin(history).is_some() && history.now() == Instant::ZERO && history.run().place().actions == 1
+    origin(history).is_some() && history.now() == Instant::ZERO && only_set_up(past_actions(history.run()))
 }
 
 /// Returns `true` if the run is only a table, so that the next table can take its place.
@@ -183,9 +135,10 @@ impl Given {
         }
     }
 
-    fn untouched_proof(&self, history: &History) -> Option<ProofBranch> {
+    fn untouched_proof(&self, history: &History) -> Option<&ProofBranch> {
         let here = (history.branches().current(), history.run().actions().len());
         self.proof
+            .as_ref()
             .filter(|shown| origin(history).is_some() && (shown.id, shown.actions) == here)
     }
 
@@ -195,23 +148,47 @@ impl Given {
     }
 
     /// Returns the entry whose loss the proof in sight shows.
-    pub fn followed(&self, history: &History) -> Option<LogId> {
+    fn followed(&self, history: &History) -> Option<LogId> {
         let shown = self.untouched_proof(history).filter(|_| !is_at_table(history))?;
         shown.proof.entry(origin(history)?)
     }
 
-    /// Shows a table, paused. A run in which something has happened stays as a branch.
+    /// Returns how the user's Raft differs from the paper's. That of a lesson or a real cluster is not the user's.
+    fn deviations(&self, history: &History) -> Deviations {
+        match self.untouched_proof(history) {
+            Some(shown) => shown.deviations.clone(),
+            None if history.is_in_lesson() || history.cluster().is_real() => Deviations::default(),
+            None => Deviations::of(history.cluster()),
+        }
+    }
+
+    /// Returns `true` if there are answers, and the user's Raft is not the paper's, for which they hold.
+    pub fn answers_ignore_deviations(&self, history: &History) -> bool {
+        self.asked(history).is_some() && !self.deviations(history).is_empty()
+    }
+
+    /// Shows the table of an address, paused, with the paper's Raft. A run in which something has happened stays as a
+    /// branch.
     pub fn open(&mut self, parts: &mut Parts, table: &Table) {
+        self.open_with(parts, table, &Deviations::default());
+    }
+
+    /// Like [`Self::open`], for a table that the user has changed. The user's Raft stays.
+    pub fn edit(&mut self, parts: &mut Parts, table: &Table) {
+        self.open_with(parts, table, &self.deviations(&parts.history));
+    }
+
+    fn open_with(&mut self, parts: &mut Parts, table: &Table, deviations: &Deviations) {
         if origin(&parts.history) != Some(table) {
             if self.shows_proof(&parts.history) {
                 self.back_to_table(parts);
             }
             (self.asked, self.proof) = (None, None);
-            if is_draft(&parts.history) {
-                parts.history.replace(table.start());
+            if is_draft(&parts.history) && self.deviations(&parts.history) == *deviations {
+                parts.history.replace(deviations.added_to(table.start()));
             }
         }
-        self.show_plain_run(parts, table);
+        self.show_plain_run(parts, table, deviations);
     }
 
     /// Lets actions change the table. Without an editor, a reset must lead back to the author's table.
@@ -222,15 +199,19 @@ impl Given {
     /// Returns to the table of this run. An untouched proof is dropped, because a click plays it again.
     pub fn back_to_table(&self, parts: &mut Parts) {
         if let Some(table) = origin(&parts.history).cloned() {
-            self.show_plain_run(parts, &table);
+            self.show_plain_run(parts, &table, &self.deviations(&parts.history));
         }
     }
 
-    /// Goes to the start of a run that has only this table, in a new branch if there is none.
-    fn show_plain_run(&self, parts: &mut Parts, table: &Table) {
+    /// Goes to the start of a run that has only this table and these deviations, in a new branch if there is none.
+    fn show_plain_run(&self, parts: &mut Parts, table: &Table, deviations: &Deviations) {
         let history = &mut parts.history;
         history.stop_comparing();
-        let is_plain = |run: &Run| run.actions().len() == 1 && run.cluster().given() == Some(table);
+        let is_plain = |run: &Run| {
+            only_set_up(run.actions())
+                && run.cluster().given() == Some(table)
+                && Deviations::of(run.cluster()) == *deviations
+        };
         if history.is_in_lesson() || !is_plain(history.run()) {
             let plain = history
                 .branches()
@@ -239,7 +220,7 @@ impl Given {
             match plain.last().map(|branch| branch.id) {
                 Some(id) if self.shows_proof(history) => history.go_back_to(id),
                 Some(id) => parts.switch(id),
-                None => _ = parts.start_run(table.start()),
+                None => _ = parts.start_run(deviations.added_to(table.start())),
             }
         }
         parts.history.seek(Instant::ZERO);
@@ -249,7 +230,8 @@ impl Given {
 
     /// Returns to the table, and answers a question about it.
     pub fn ask(&mut self, parts: &mut Parts, question: Question) {
-        let has_acted = parts.history.run().place().actions > 1 && !self.shows_proof(&parts.history);
+        let past = past_actions(parts.history.run());
+        let has_acted = !past.is_empty() && !only_set_up(past) && !self.shows_proof(&parts.history);
         self.back_to_table(parts);
         self.answer(&parts.history, question);
         if has_acted && origin(&parts.history).is_some() {
@@ -277,32 +259,8 @@ impl Given {
         asked.questions.push(question);
     }
 
-    /// Plays a proof as a branch of the table. Does nothing for a stopped node or a safe entry.
-    pub fn prove(&mut self, parts: &mut Parts, proof: Proof) {
-        let Some(run) = origin(&parts.history)
-            .cloned()
-            .and_then(|table| proof.play(&table, parts))
-        else {
-            return;
-        };
-        self.back_to_table(parts);
-        let (actions, end) = (run.actions().len(), run.end());
-        let table = parts.history.replace(run);
-        let evicted = parts.history.fork(table, Stamp::default());
-        parts.narration.notify_evicted(evicted.as_deref());
-        parts.history.rename_current(&texts::branch_name(proof));
-        let id = parts.history.branches().current();
-        self.proof = Some(ProofBranch {
-            proof,
-            id,
-            actions,
-            end,
-        });
-        parts.playback.play(true);
-    }
-
     /// Returns the latest answer, or what a proof has shown. The story tells most of what lies between them.
-    pub fn result(&self, history: &History) -> Option<Caption> {
+    fn result(&self, history: &History) -> Option<Caption> {
         let (table, cluster) = (origin(history)?, history.cluster());
         if !is_at_table(history) {
             let shown = self.untouched_proof(history)?;
@@ -314,6 +272,10 @@ impl Given {
                 texts::winners(self.candidates(history), cluster.running_and_majority().1)
             }
             Some(Question::Safe) => texts::safe(table, self.answers(history)?.safe.as_ref()?),
+        };
+        let (says, why) = match self.answers_ignore_deviations(history) {
+            true => (texts::by_the_paper(&says), texts::IGNORES_YOUR_RULES.into()),
+            false => (says, why),
         };
         Some(Caption {
             says,
@@ -341,7 +303,8 @@ impl Mode for Given {
         );
         let mut run = Run::new(settings.clone(), seed).ok()?;
         run.act(table.action()).ok()?;
-        self.open(parts, &table);
+        let run = self.deviations(&parts.history).added_to(run);
+        self.edit(parts, &table);
         // The user's settings and seed stay.
         if (parts.history.cluster().settings(), parts.history.cluster().seed()) != (&settings, seed) {
             parts.history.replace(run);
@@ -361,5 +324,43 @@ impl Mode for Given {
 
     fn caption(&self, history: &History, story: Caption) -> Caption {
         self.result(history).unwrap_or(story)
+    }
+
+    fn announcement(&self, history: &History) -> Option<String> {
+        Some(self.result(history)?.says)
+    }
+
+    /// Plays a proof as a branch of the table. Does nothing for a stopped node or a safe entry.
+    fn prove(&mut self, parts: &mut Parts, proof: Proof) {
+        let Some(run) = origin(&parts.history)
+            .cloned()
+            .and_then(|table| proof.play(&table, parts))
+        else {
+            return;
+        };
+        self.back_to_table(parts);
+        let deviations = self.deviations(&parts.history);
+        let (actions, end) = (run.actions().len(), run.end());
+        let table = parts.history.replace(run);
+        let evicted = parts.history.fork(table, Stamp::default());
+        parts.narration.notify_evicted(evicted.as_deref());
+        parts.history.rename_current(&texts::branch_name(proof));
+        let id = parts.history.branches().current();
+        self.proof = Some(ProofBranch {
+            proof,
+            deviations,
+            id,
+            actions,
+            end,
+        });
+        parts.playback.play(true);
+    }
+
+    fn drawing(&self, parts: &Parts) -> Drawing {
+        Drawing {
+            answers: self.answers(&parts.history).cloned().unwrap_or_default(),
+            followed: self.followed(&parts.history),
+            ..Drawing::default()
+        }
     }
 }

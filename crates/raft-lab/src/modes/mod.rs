@@ -1,15 +1,21 @@
 //! The modes of the lab. One at a time directs the run: it decides what is allowed, and what follows an action or a frame.
 
-pub mod allowed;
 pub mod card;
 pub mod challenge;
 pub mod chapter;
 pub mod given;
-pub(crate) mod hand_over;
 pub mod opening;
 pub mod practice;
 pub mod real;
 pub mod rewritten;
+
+// What the modes share.
+pub mod allowed;
+pub mod drawing;
+pub mod focus;
+pub(crate) mod hand_over;
+pub mod presentation;
+pub mod proof;
 
 use crate::history::History;
 use crate::history::branches::switch::Acted;
@@ -17,10 +23,13 @@ use crate::modes::allowed::Allowed;
 use crate::modes::card::OpenCard;
 use crate::modes::challenge::Game;
 use crate::modes::chapter::OpenChapter;
-use crate::modes::chapter::focus::Focus;
-use crate::modes::given::{Given, Proof};
+use crate::modes::drawing::Drawing;
+use crate::modes::focus::Focus;
+use crate::modes::given::Given;
 use crate::modes::opening::Opening;
 use crate::modes::practice::Round;
+use crate::modes::presentation::{Listing, Presentation, Progress};
+use crate::modes::proof::Proof;
 use crate::modes::real::Real;
 use crate::modes::rewritten::Rewritten;
 use crate::parts::Parts;
@@ -28,6 +37,21 @@ use crate::playback::Frame;
 use crate::playback::pace::{NoScript, Script};
 use crate::story::caption::Caption;
 use raft_sim::{Action, Cluster, Instant, Run};
+
+/// The lessons that are listed with the challenges.
+pub const LISTED: [Listing; 1] = [practice::LISTING];
+
+/// A button below the stage. A mode ignores those that it does not have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Button {
+    GoOn,
+    GoBack,
+    Undo,
+    TryAgain,
+    ShowSolution,
+    Hint,
+    Guess(usize),
+}
 
 /// The points at which the lab asks a mode. The defaults are free play.
 pub(crate) trait Mode {
@@ -63,6 +87,37 @@ pub(crate) trait Mode {
     fn focus(&self, _: &Cluster) -> Focus {
         Focus::default()
     }
+
+    fn drawing(&self, _: &Parts) -> Drawing {
+        Drawing::default()
+    }
+
+    fn presentation(&self) -> Presentation {
+        Presentation::default()
+    }
+
+    /// Returns what a screen reader says in place of the story.
+    fn announcement(&self, _: &History) -> Option<String> {
+        None
+    }
+
+    /// Returns `true` if the user wants to go on, but the last step is already complete.
+    fn press(&mut self, _: &mut Parts, _: Button) -> bool {
+        false
+    }
+
+    /// Plays the proof of an answer on the board.
+    fn prove(&mut self, _: &mut Parts, _: Proof) {}
+
+    /// Returns the address that opens this mode as it is now, without the `#`. The user's own lesson has none, because
+    /// its link holds its text.
+    fn address(&self) -> Option<String> {
+        None
+    }
+
+    fn progress(&self) -> Option<Progress> {
+        None
+    }
 }
 
 fn play_paced(parts: &mut Parts, script: &mut impl Script, frame: Frame, pause_at: Option<Instant>) {
@@ -84,7 +139,7 @@ pub enum OpenLesson {
     Practice(Box<Round>),
 }
 
-/// An open lesson directs its run. Without one, the mode follows from where the run in sight has come from.
+/// An open lesson directs its run. Without one, the [`Origin`] of the run decides.
 #[derive(Debug, Default)]
 pub struct Modes {
     pub(crate) lesson: Option<OpenLesson>,
@@ -95,24 +150,50 @@ pub struct Modes {
     free_play: FreePlay,
 }
 
+/// Where a run outside a lesson has come from.
+enum Origin {
+    RealCluster,
+    Table,
+    /// The search for the harm of rewritten rules.
+    Search,
+    Opening,
+    User,
+}
+
 /// Borrows the mode that directs the run, with or without `mut`.
 macro_rules! current {
     ($modes:ident, $history:ident $(, $mut:tt)?) => {
-        match &$($mut)? $modes.lesson {
-            Some(OpenLesson::Chapter(chapter)) => chapter,
-            Some(OpenLesson::Card(card)) => card,
-            Some(OpenLesson::Challenge(game)) => game,
-            Some(OpenLesson::Practice(round)) => &$($mut)? **round,
-            None if $modes.real.directs($history) => &$($mut)? $modes.real,
-            None if given::origin($history).is_some() => &$($mut)? $modes.given,
-            None if $modes.rewritten.finding($history).is_some() => &$($mut)? $modes.rewritten,
-            None if $modes.opening.directs($history) => &$($mut)? $modes.opening,
-            None => &$($mut)? $modes.free_play,
+        match ($modes.origin($history), &$($mut)? $modes.lesson) {
+            (_, Some(OpenLesson::Chapter(chapter))) => chapter,
+            (_, Some(OpenLesson::Card(card))) => card,
+            (_, Some(OpenLesson::Challenge(game))) => game,
+            (_, Some(OpenLesson::Practice(round))) => &$($mut)? **round,
+            (Origin::RealCluster, None) => &$($mut)? $modes.real,
+            (Origin::Table, None) => &$($mut)? $modes.given,
+            (Origin::Search, None) => &$($mut)? $modes.rewritten,
+            (Origin::Opening, None) => &$($mut)? $modes.opening,
+            (Origin::User, None) => &$($mut)? $modes.free_play,
         }
     };
 }
 
 impl Modes {
+    /// A run begins with tapes, with a table or with an edit, so it has at most one of the first three origins. The
+    /// opening is known only by its seed, which any of those runs can have, too.
+    fn origin(&self, history: &History) -> Origin {
+        let is_real = self.real.directs(history);
+        let is_table = given::origin(history).is_some();
+        let is_found = self.rewritten.finding(history).is_some();
+        match (is_real, is_table, is_found) {
+            // Until the first report of a running cluster has arrived, the earlier run is still in sight.
+            (true, _, _) => Origin::RealCluster,
+            (false, true, _) => Origin::Table,
+            (false, false, true) => Origin::Search,
+            (false, false, false) if self.opening.directs(history) => Origin::Opening,
+            (false, false, false) => Origin::User,
+        }
+    }
+
     pub(crate) fn current(&self, history: &History) -> &dyn Mode {
         current!(self, history)
     }
@@ -127,7 +208,10 @@ impl Modes {
     }
 
     /// Must be called after every change.
-    pub(crate) fn follow(&mut self, parts: &mut Parts) {
+    pub(crate) fn follow(&mut self, parts: &mut Parts, is_new_run: bool) {
+        if is_new_run {
+            self.rewritten.judge(parts.history.run());
+        }
         self.lesson.take_if(|_| !parts.history.is_in_lesson());
         self.real.follow(parts);
         if raft_sim::show_node_labels(parts.history.cluster().given()) {
@@ -163,24 +247,5 @@ impl Modes {
             Some(OpenLesson::Practice(round)) => Some(round),
             _ => None,
         }
-    }
-
-    /// Plays the proof of an answer on the board.
-    pub fn prove(&mut self, parts: &mut Parts, proof: Proof) {
-        match &mut self.lesson {
-            Some(OpenLesson::Practice(round)) => round.prove(parts, proof),
-            _ => self.given.prove(parts, proof),
-        }
-    }
-
-    /// Returns the address of the open lesson, without the `#`. The user's own has none, because its link holds its text.
-    pub fn lesson_address(&self) -> Option<String> {
-        let chapter = || self.chapter()?.address();
-        let challenge = || self.challenge()?.address();
-        self.card()
-            .map(OpenCard::address)
-            .or_else(chapter)
-            .or_else(challenge)
-            .or_else(|| self.practice().map(Round::address))
     }
 }

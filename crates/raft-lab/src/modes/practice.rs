@@ -12,9 +12,11 @@ pub use plan::{Kind, Kinds, Plan};
 use question::Question;
 
 use crate::history::History;
-use crate::modes::chapter::focus::{Focus, Note};
-use crate::modes::given::{Answers, Proof};
-use crate::modes::{Mode, play_paced};
+use crate::modes::drawing::{Drawing, Messages};
+use crate::modes::focus::{Focus, Note};
+use crate::modes::presentation::{Listing, Panel, Presentation, Progress, Section};
+use crate::modes::proof::{Answers, Proof};
+use crate::modes::{Button, Mode, Modes, OpenLesson, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
@@ -22,7 +24,7 @@ use crate::playback::pace::NoScript;
 use crate::story::caption::Caption;
 use raft_lessons::Sign;
 use raft_sim::edits::Name;
-use raft_sim::{Action, Cluster, Instant, LogId, MessageId, Micros, Run, given};
+use raft_sim::{Action, Cluster, Instant, Micros, Run, given};
 
 /// The time after a decision in which its reply travels, and has its effect.
 const AFTERMATH: Micros = Micros::from_millis(30);
@@ -30,14 +32,12 @@ const AFTERMATH: Micros = Micros::from_millis(30);
 const WATCH_MICROS: u64 = 12_000_000;
 const SLOWNESS: [u64; 2] = [20, 140];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Button {
-    /// Gives this answer. If the answer is a set, adds or removes this member.
-    Choose(u64),
-    /// Gives the chosen set as the answer, or goes to the next question.
-    Next,
-    Watch,
-}
+pub const LISTING: Listing = Listing {
+    address: "practice",
+    title: texts::PRACTICE,
+    summary: texts::SUMMARY,
+    keywords: "practice exercise quiz exam übung klausur",
+};
 
 /// An open round.
 #[derive(Debug)]
@@ -77,15 +77,22 @@ pub struct RoundView {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
-    pub value: u64,
+    /// What [`crate::Lab::guess`] takes.
+    pub value: usize,
     pub label: String,
     pub is_chosen: bool,
     /// `None` until the question is answered.
     pub is_right: Option<bool>,
 }
 
+/// Opens a round. `progress` is what the browser has stored for it, or empty.
+pub fn open(parts: &mut Parts, modes: &mut Modes, plan: Plan, progress: &str) {
+    let round = Box::new(Round::begin(parts, plan, progress));
+    modes.open(Some(OpenLesson::Practice(round)));
+}
+
 impl Round {
-    pub(crate) fn begin(parts: &mut Parts, plan: Plan, progress: &str) -> Self {
+    fn begin(parts: &mut Parts, plan: Plan, progress: &str) -> Self {
         let (marks, answer) = progress.split_once('/').unwrap_or_default();
         let marks: Vec<_> = marks
             .bytes()
@@ -106,23 +113,6 @@ impl Round {
         round
     }
 
-    pub(super) fn address(&self) -> String {
-        self.plan.address()
-    }
-
-    /// Returns the marks, and the answer in sight: `++-/3`.
-    pub fn progress(&self) -> String {
-        let marks: String = self
-            .marks
-            .iter()
-            .map(|is_right| if *is_right { '+' } else { '-' })
-            .collect();
-        format!(
-            "{marks}/{}",
-            self.answer.map(|answer| answer.to_string()).unwrap_or_default()
-        )
-    }
-
     fn number(&self) -> usize {
         self.marks.len() - usize::from(self.answer.is_some())
     }
@@ -133,47 +123,9 @@ impl Round {
         parts.narration.dismiss();
     }
 
-    pub(crate) fn press(&mut self, parts: &mut Parts, button: Button) {
-        let is_set = self.question.kind.asks_for_set();
-        match (button, self.answer) {
-            _ if self.number() == Plan::QUESTIONS => {}
-            (Button::Choose(option), None) if self.question.options.contains(&option) => match is_set {
-                true => self.chosen ^= option,
-                false => self.give(option),
-            },
-            (Button::Next, None) if is_set => self.give(self.chosen),
-            (Button::Next, Some(_)) => {
-                (self.chosen, self.answer, self.watched) = (0, None, None);
-                if self.number() < Plan::QUESTIONS {
-                    self.question = self.plan.question(self.number());
-                }
-                self.show_question(parts);
-            }
-            (Button::Watch, Some(answer)) => {
-                match (self.question.delivery.as_ref(), self.question.proof(answer)) {
-                    (Some(delivery), _) => {
-                        let (mut run, message) = (self.question.run.clone(), delivery.message);
-                        run.seek(message.sent);
-                        self.watch(parts, run, None, message.arrives.plus(AFTERMATH));
-                    }
-                    (None, Some(proof)) => self.prove(parts, proof),
-                    (None, None) => {}
-                }
-            }
-            _ => {}
-        }
-    }
-
     fn give(&mut self, answer: u64) {
         (self.chosen, self.answer) = (answer, Some(answer));
         self.marks.push(answer == self.question.right);
-    }
-
-    pub(super) fn prove(&mut self, parts: &mut Parts, proof: Proof) {
-        if let Some(run) = proof.play(&self.question.table, parts) {
-            let end = run.end();
-            self.watch(parts, run, Some(proof), end);
-        }
     }
 
     fn watch(&mut self, parts: &mut Parts, run: Run, proof: Option<Proof>, end: Instant) {
@@ -186,28 +138,18 @@ impl Round {
     }
 
     /// Returns `true` while the stage shows the question, and not a run.
-    pub const fn is_at_question(&self) -> bool {
+    const fn is_at_question(&self) -> bool {
         self.watched.is_none()
     }
 
-    /// Returns the one message that the stage shows with the question.
-    pub fn message(&self) -> Option<MessageId> {
-        Some(self.question.delivery.as_ref()?.message.name)
-    }
-
     /// Returns what the board shows once an examiner's question is answered.
-    pub fn answers(&self) -> Answers {
+    fn answers(&self) -> Answers {
         let (question, is_shown) = (&self.question, self.answer.is_some() && self.is_at_question());
         Answers {
             candidates: (is_shown && question.kind == Kind::Winners).then(|| question.candidates.clone()),
             safe: (is_shown && question.kind == Kind::Safe)
                 .then(|| given::safe_terms(&question.table).to_vec()),
         }
-    }
-
-    /// Returns the entry whose loss is being watched.
-    pub fn followed(&self) -> Option<LogId> {
-        self.watched?.proof?.entry(&self.question.table)
     }
 
     pub fn view(&self) -> RoundView {
@@ -220,7 +162,7 @@ impl Round {
             }
         };
         let choice = |&value: &u64| Choice {
-            value,
+            value: usize::try_from(value).unwrap_or(usize::MAX),
             label: texts::option(question, value),
             is_chosen: (question.kind.asks_for_set() || self.answer.is_some()) && has(self.chosen, value),
             is_right: self.answer.map(|_| has(question.right, value)),
@@ -291,5 +233,94 @@ impl Mode for Round {
             });
         }
         focus
+    }
+
+    fn drawing(&self, _: &Parts) -> Drawing {
+        let asked_about = self
+            .question
+            .delivery
+            .as_ref()
+            .map(|delivery| delivery.message.name);
+        Drawing {
+            answers: self.answers(),
+            followed: (self.watched).and_then(|watched| watched.proof?.entry(&self.question.table)),
+            // Other messages and recent events would give the answer away.
+            messages: if self.is_at_question() {
+                Messages::Only(asked_about)
+            } else {
+                Messages::All
+            },
+            ..Drawing::default()
+        }
+    }
+
+    fn presentation(&self) -> Presentation {
+        Presentation {
+            section: Section::Challenge,
+            panel: Panel::Steps,
+            hides_command_field: true,
+            shares_address: true,
+        }
+    }
+
+    /// The question has the focus, so it is read out anyway.
+    fn announcement(&self, _: &History) -> Option<String> {
+        self.is_at_question().then(String::new)
+    }
+
+    /// If the answer is a set, a guess adds or removes a member, and going on gives the answer.
+    fn press(&mut self, parts: &mut Parts, button: Button) -> bool {
+        let is_set = self.question.kind.asks_for_set();
+        match (button, self.answer) {
+            _ if self.number() == Plan::QUESTIONS => {}
+            (Button::Guess(option), None) if self.question.options.contains(&(option as u64)) => match is_set
+            {
+                true => self.chosen ^= option as u64,
+                false => self.give(option as u64),
+            },
+            (Button::GoOn, None) if is_set => self.give(self.chosen),
+            (Button::GoOn, Some(_)) => {
+                (self.chosen, self.answer, self.watched) = (0, None, None);
+                if self.number() < Plan::QUESTIONS {
+                    self.question = self.plan.question(self.number());
+                }
+                self.show_question(parts);
+            }
+            (Button::ShowSolution, Some(answer)) => {
+                match (self.question.delivery.as_ref(), self.question.proof(answer)) {
+                    (Some(delivery), _) => {
+                        let (mut run, message) = (self.question.run.clone(), delivery.message);
+                        run.seek(message.sent);
+                        self.watch(parts, run, None, message.arrives.plus(AFTERMATH));
+                    }
+                    (None, Some(proof)) => self.prove(parts, proof),
+                    (None, None) => {}
+                }
+            }
+            _ => {}
+        }
+        false
+    }
+
+    fn prove(&mut self, parts: &mut Parts, proof: Proof) {
+        if let Some(run) = proof.play(&self.question.table, parts) {
+            let end = run.end();
+            self.watch(parts, run, Some(proof), end);
+        }
+    }
+
+    fn address(&self) -> Option<String> {
+        Some(self.plan.address())
+    }
+
+    /// The marks, and the answer in sight: `++-/3`.
+    fn progress(&self) -> Option<Progress> {
+        let marks = String::from_iter(
+            self.marks
+                .iter()
+                .map(|is_right| if *is_right { '+' } else { '-' }),
+        );
+        let answer = self.answer.map(|answer| answer.to_string()).unwrap_or_default();
+        Some(Progress::ForReload(format!("{marks}/{answer}")))
     }
 }

@@ -10,7 +10,6 @@ mod orders;
 #[cfg(test)]
 mod tests;
 
-pub use crate::modes::real::news::AbsenceReason;
 pub use crate::modes::real::orders::RealAction;
 
 use crate::EVENTS_PER_FRAME_MAX;
@@ -20,6 +19,8 @@ use crate::history::branches::switch::Acted;
 use crate::history::branches::{BranchId, Branches};
 use crate::modes::Mode;
 use crate::modes::allowed::Allowed;
+use crate::modes::drawing::{AbsenceReason, Drawing};
+use crate::modes::presentation::{Panel, Presentation};
 use crate::modes::real::incident::OpenedIncident;
 use crate::modes::real::news::Reports;
 use crate::narration::notices::Offer;
@@ -28,7 +29,7 @@ use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::playback::time::MINUTE_MICROS;
 use crate::texts;
-use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Run};
+use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run};
 use raft_tape::{Feed, FeedRequest, TapeError};
 
 /// The speed at which a running cluster is replayed.
@@ -460,6 +461,25 @@ impl Real {
 }
 
 impl Mode for Real {
+    fn presentation(&self) -> Presentation {
+        Presentation {
+            panel: if self.is_live() {
+                Panel::LiveCaption
+            } else {
+                Panel::Caption
+            },
+            ..Presentation::default()
+        }
+    }
+
+    fn drawing(&self, parts: &Parts) -> Drawing {
+        let absence = |node| self.absence(parts, node).map(|(why, since)| (node, why, since));
+        Drawing {
+            absent: parts.history.cluster().node_ids().filter_map(absence).collect(),
+            ..Drawing::default()
+        }
+    }
+
     fn allowed(&self, cluster: &Cluster) -> Allowed {
         if self.controls_real_cluster() && cluster.is_real() {
             Allowed::on_real_nodes()

@@ -3,10 +3,11 @@
 #[cfg(test)]
 mod tests;
 
+use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::history::History;
 use crate::i18n::language;
-use crate::modes::chapter::focus::{Focus, Note};
+use crate::modes::focus::{Focus, Note};
 use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
@@ -29,12 +30,15 @@ pub struct Rewritten {
 
 impl Rewritten {
     /// Judges the run that has just come into sight, which may be from a link. Only a run that begins with an edit
-    /// is told in this way; one that the user edits on the way stays free play.
+    /// is told in this way; one that the user edits on the way stays free play. So does one with a switch off, which
+    /// may be the cause of the harm.
     pub(crate) fn judge(&mut self, run: &Run) {
         let begins_with_edit = (run.actions().first()).is_some_and(|first| {
             first.stamp.at == Instant::ZERO && matches!(first.action, Action::EditRule { .. })
         });
-        let recording = (begins_with_edit && !run.cluster().is_real()).then(|| run.recording());
+        let has_only_edits = Deviations::of(run.cluster()).switches.is_empty();
+        let recording =
+            (begins_with_edit && has_only_edits && !run.cluster().is_real()).then(|| run.recording());
         self.finding = recording.and_then(|recording| Finding::of(&recording));
     }
 

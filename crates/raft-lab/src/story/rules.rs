@@ -7,6 +7,7 @@ mod texts;
 
 pub use texts::prepared;
 
+use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::i18n::{self, language};
 use raft_sim::edits::{Decision, Name, RuleName, Value, decision_behind, rule_behind};
@@ -64,7 +65,7 @@ fn note(run: &Run, record: &Record, decision: Option<&Decision>) -> String {
         EventKind::Node(Event::VoteRefused { why, .. }) if is_granted && *why != VoteRefusal::EditedRule => {
             texts::refuses_otherwise(&reason())
         }
-        _ if cluster.settings().rules != raft_sim::Rules::ALL => texts::SWITCH_IS_OFF.into(),
+        _ if Deviations::of(cluster).has_switch_of_core() => texts::SWITCH_IS_OFF.into(),
         _ if decision.is_none() => texts::NOT_ASKED.into(),
         _ if is_heartbeat && rule_behind(record) == Some(RuleName::Follow) => texts::HEARTBEAT.into(),
         _ => decision

@@ -41,6 +41,65 @@ fn every_module_of_the_lab_has_a_layer() {
 }
 
 #[test]
+fn shell_and_stage_name_no_particular_mode() {
+    let files = sources(&format!("{LAB}modes"));
+    let modes = files
+        .iter()
+        .filter(|source| source.text.contains("\nimpl Mode for "));
+    let modes = Vec::from_iter(modes.filter_map(|source| words(source.name.split_once("/modes/")?.1).next()));
+    for (file, text, is_reported) in [
+        ("app/view.rs", "use raft_lab::modes::practice::Round;", true),
+        ("stage/scene.rs", "use raft_lab::modes::{focus, given};", true),
+        ("app/keys.rs", "self.lab.modes().challenge()", true),
+        ("app/mod.rs", "lab.change(|_, modes| modes.real.end_live())", true),
+        ("stage/scene.rs", "use raft_lab::modes::focus::Focus;", false),
+        ("features/lessons.rs", "lab.modes().practice()", false),
+    ] {
+        let findings = named_modes(&Source::new(&format!("web/src/{file}"), text), &modes);
+        assert_eq!(!findings.is_empty(), is_reported, "{file}: {text}");
+    }
+    assert_clean(|source| named_modes(source, &modes));
+}
+
+/// Reports the lines of `app` and `stage` that import one of these modes, or reach into `Modes`.
+fn named_modes(source: &Source, modes: &[&str]) -> Vec<String> {
+    let is_checked = ["web/src/app/", "web/src/stage/"]
+        .iter()
+        .any(|layer| source.name.starts_with(layer));
+    let names_mode = |line: &str| {
+        let imported = line.split_once("modes::").map_or("", |(_, path)| path);
+        line.contains("modes()")
+            || line.contains("modes.")
+            || words(imported).any(|word| modes.contains(&word))
+    };
+    let code = source.text.split("#[cfg(test)]\nmod tests {").next();
+    let code = code.filter(|_| is_checked && source.is_rust() && !source.is_test());
+    let lines = code.unwrap_or_default().lines().enumerate();
+    let found = lines.filter(|(_, line)| !line.trim_start().starts_with("//") && names_mode(line));
+    let advice = "ask `Lab` for what any mode wants, or move this into the mode's feature";
+    found.map(|(at, _)| source.finding(at, advice)).collect()
+}
+
+/// ARCHITECTURE.md uses practice as the example of adding a mode.
+#[test]
+fn practice_is_named_only_in_its_directories_and_in_the_lists() {
+    let all = [sources(LAB.trim_end_matches('/')), sources("web/src")];
+    let naming = all.iter().flatten().filter(|source| {
+        !source.name.contains("/practice")
+            && !source.is_test()
+            && source.text.to_lowercase().contains("practice")
+    });
+    assert_eq!(
+        Vec::from_iter(naming.map(|source| &source.name[..])),
+        [
+            "crates/raft-lab/src/modes/mod.rs",
+            "web/src/features/lessons.rs",
+            "web/src/features/mod.rs"
+        ]
+    );
+}
+
+#[test]
 fn features_of_web_have_no_import_cycle() {
     let all = sources("web/src/features");
     let pairs: BTreeSet<_> = all.iter().flat_map(feature_imports).collect();

@@ -4,7 +4,7 @@ use crate::browser::address;
 use crate::features::challenges::content::Difficulty;
 use crate::features::challenges::texts as words;
 use crate::features::gallery::page::CardsPage;
-use crate::features::practice::view as practice;
+use crate::features::tour::view::invitations;
 use crate::i18n::language;
 use crate::ui::icons::Icon;
 use raft_lab::modes::challenge::{self, CHALLENGES};
@@ -33,7 +33,7 @@ pub fn Challenges(props: &ChallengesProps) -> Html {
     let onopen = Callback::from(|name: &'static str| address::set_fragment(Some(name)));
     html! {
         <CardsPage name="challenges" title={words::TITLE.now()} says={words::DESCRIPTION.now()} {onopen} onclose={props.onclose.clone()}>
-            { practice::invitation() }
+            { invitations() }
             <ol class="cards">{ for all.iter().map(card) }</ol>
         </CardsPage>
     }

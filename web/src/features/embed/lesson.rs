@@ -15,13 +15,7 @@ pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply
     let stays_in_lesson = match press {
         Press::Continue => !has_ended(lab),
         Press::Back => tour::before_chapter(lab).is_none(),
-        Press::TryAgain
-        | Press::Undo
-        | Press::Show
-        | Press::Hint
-        | Press::Guess(_)
-        | Press::InRound(_)
-        | Press::Practice(_) => true,
+        Press::TryAgain | Press::Undo | Press::Show | Press::Hint | Press::Guess(_) => true,
         _ => false,
     };
     if !stays_in_lesson {

@@ -141,7 +141,7 @@ fn begin(card: Rc<Card>, step: usize, lab: &mut Lab, runs: &mut Runs) -> Reply {
     if is_new {
         runs.after_new_run(lab);
     }
-    address::set_fragment(lab.modes().card().map(OpenCard::address).as_deref());
+    address::set_fragment(card_address(lab).as_deref());
     Request::RevealStage.into()
 }
 
@@ -151,4 +151,9 @@ pub fn forget_card(lab: &Lab, overlay: Option<&Overlay>) {
     if !shown && address::fragment().starts_with("gallery") {
         address::set_fragment(None);
     }
+}
+
+/// Returns the address of the open card, without the `#`.
+pub fn card_address(lab: &Lab) -> Option<String> {
+    lab.modes().card().and_then(|_| lab.address())
 }

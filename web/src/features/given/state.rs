@@ -10,7 +10,9 @@ use crate::ui::widgets::focus;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::decoded;
-use raft_lab::modes::given::{self, Proof, Question};
+use raft_lab::modes::given::{self, Given, Question};
+use raft_lab::modes::proof::Proof;
+use raft_lab::parts::Parts;
 use raft_sim::given::{FIGURE_7, Reading, Table, TableError};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
@@ -58,6 +60,7 @@ impl Editor {
                         .clone()
                         .map(|reading| reading.table)
                         .map_err(Problem::Text),
+                    Given::edit,
                     lab,
                     runs,
                 );
@@ -72,9 +75,9 @@ impl Editor {
                 return self.update(Msg::Text(text), lab, runs);
             }
             Msg::Ask(question) => lab.change(|parts, modes| modes.given.ask(parts, question)),
-            Msg::Prove(proof) => lab.change(|parts, modes| modes.given.prove(parts, proof)),
+            Msg::Prove(proof) => lab.prove(proof),
             Msg::Run => {
-                lab.change(|parts, modes| modes.given.back_to_table(parts));
+                back_to_table(lab);
                 lab.play(true);
             }
             Msg::Command(command) => return Request::Command(command).into(),
@@ -93,7 +96,7 @@ impl Editor {
             address::set_fragment(Some("logs"));
         }
         runs.settle(lab);
-        self.show(table.map_err(Problem::Cluster), lab, runs);
+        self.show(table.map_err(Problem::Cluster), Given::edit, lab, runs);
         reveal()
     }
 
@@ -119,7 +122,7 @@ impl Editor {
             Err(error) if runs.autoplay.is_some() => lab.show_error(texts::bad_text(error)),
             _ => self.text = rows.replace('/', "\n"),
         }
-        self.show(table.map_err(Problem::Text), lab, runs);
+        self.show(table.map_err(Problem::Text), Given::open, lab, runs);
         set_questions(lab, &questions);
         if let Some(autoplay) = runs.autoplay {
             lab.play(autoplay);
@@ -127,13 +130,19 @@ impl Editor {
         reveal()
     }
 
-    fn show(&mut self, table: Result<Table, Problem>, lab: &mut Lab, runs: &mut Runs) {
+    fn show(
+        &mut self,
+        table: Result<Table, Problem>,
+        open: fn(&mut Given, &mut Parts, &Table),
+        lab: &mut Lab,
+        runs: &mut Runs,
+    ) {
         if let Ok(table) = &table {
             let is_new_run = !given::is_draft(lab.history());
             if is_new_run {
                 runs.before_new_run(lab);
             }
-            lab.change(|parts, modes| modes.given.open(parts, table));
+            lab.change(|parts, modes| open(&mut modes.given, parts, table));
             if is_new_run {
                 runs.after_new_run(lab);
             }
@@ -190,6 +199,20 @@ impl Editor {
             layout.close_panel();
         }
     }
+}
+
+/// Lets a click that stops a node change the table. Only a page with an editor may do that.
+pub fn allow_edits(lab: &mut Lab) {
+    lab.change(|_, modes| modes.given.allow_edits());
+}
+
+pub fn back_to_table(lab: &mut Lab) {
+    lab.change(|parts, modes| modes.given.back_to_table(parts));
+}
+
+/// Returns from given logs to the latest other run.
+pub fn leave(lab: &mut Lab) {
+    lab.change(|parts, _| given::leave(parts));
 }
 
 /// Returns the letter under which the browser's history stores a question.

@@ -5,8 +5,9 @@ use crate::features::given::texts;
 use crate::i18n::Text;
 use raft_lab::Lab;
 use raft_lab::command::Command;
-use raft_lab::modes::given::texts::{verdict, votes};
-use raft_lab::modes::given::{self, Proof, Question};
+use raft_lab::modes::given::texts::{IGNORES_YOUR_RULES, verdict, votes};
+use raft_lab::modes::given::{self, Question};
+use raft_lab::modes::proof::Proof;
 use raft_sim::given::TableError;
 use raft_sim::{NodeId, node_name};
 use wasm_bindgen::JsCast;
@@ -41,6 +42,9 @@ impl Editor {
         let (status, cells) = match &self.problem {
             Some(Problem::Text(error)) => (texts::bad_text(error), marked_rows(error)),
             Some(Problem::Cluster(error)) => (texts::bad_cluster(error), Html::default()),
+            None if lab.modes().given.answers_ignore_deviations(lab.history()) => {
+                (IGNORES_YOUR_RULES.into(), Html::default())
+            }
             None => (texts::good_text(self.reading.as_ref()), Html::default()),
         };
         let elections = lab.modes().given.candidates(lab.history()).iter().filter_map(|one| {

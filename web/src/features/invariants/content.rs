@@ -1,20 +1,16 @@
 //! Content of the invariants panel: the state of every Raft invariant, and its first
 //! violation.
 
+use raft_lab::conditions::deviations::Deviations;
 use raft_lab::narration::violation::BrokenRow;
 use raft_lab::narration::violation::Invariants;
-use raft_sim::edits::{Expression, RuleName};
-use raft_sim::mutants::{Mutant, off_in};
 use raft_sim::{Cluster, Invariant, Observed};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InvariantsView {
     /// Every invariant; violated ones come first.
     pub rows: Vec<InvariantRow>,
-    /// The Raft rules that are disabled.
-    pub off: Vec<&'static Mutant>,
-    /// The rules that are rewritten.
-    pub edited: Vec<RuleName>,
+    pub deviations: Deviations,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,14 +48,13 @@ impl InvariantsView {
             });
         Self {
             rows: broken.chain(held).collect(),
-            off: off_in(cluster.settings()).collect(),
-            edited: cluster.edits().map(Expression::rule).collect(),
+            deviations: Deviations::of(cluster),
         }
     }
 
     /// Returns `true` if a line above the stage says that this is not the paper's Raft.
     pub const fn has_warning(&self) -> bool {
-        !self.off.is_empty() || !self.edited.is_empty()
+        !self.deviations.is_empty()
     }
 
     /// Returns the number of invariants that were violated at or before the current time.
@@ -106,7 +101,9 @@ mod tests {
         let mut settings = Settings::plain();
         settings.rules.vote_checks_log = false;
         let cluster = Cluster::new(settings, 7).unwrap();
-        let off = InvariantsView::of(&Invariants::default(), &cluster).off;
+        let off = InvariantsView::of(&Invariants::default(), &cluster)
+            .deviations
+            .switches;
         let sections: Vec<_> = off.iter().map(|rule| rule.section).collect();
         assert_eq!(sections, ["§5.4.1"]);
     }
@@ -117,7 +114,7 @@ mod tests {
         invariants.follow(&Timeline::default(), &cluster());
         let view = InvariantsView::of(&invariants, &cluster());
         assert_eq!(view.broken(), 0);
-        assert_eq!(view.off, Vec::<&Mutant>::new());
+        assert_eq!(view.deviations, Deviations::default());
         let order: Vec<_> = view.rows.iter().map(|row| row.invariant).collect();
         assert_eq!(order, Invariant::ALL);
     }

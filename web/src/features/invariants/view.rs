@@ -35,7 +35,7 @@ pub fn rule_off(mutant: &'static Mutant, onenable: Option<&Callback<MouseEvent>>
 pub fn InvariantsPanel(props: &InvariantsProps) -> Html {
     html! {
         <div class="laws" data-laws="">
-            { for props.view.off.iter().map(|mutant| html! {
+            { for props.view.deviations.switches.iter().map(|mutant| html! {
                 <p class="rule-off-row" data-rule-off={mutant.name}>{ rule_off(mutant, props.onenable.as_ref()) }</p>
             }) }
             <p class="quiet">{ i18n::invariants_help(props.view.broken(), props.view.rows.len()) }</p>

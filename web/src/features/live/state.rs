@@ -326,3 +326,8 @@ impl Live {
         })
     }
 }
+
+/// Stops opening an incident.
+pub fn cancel_incident(lab: &mut Lab) {
+    lab.change(|_, modes| modes.real.cancel_incident());
+}

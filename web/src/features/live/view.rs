@@ -23,6 +23,11 @@ pub struct LiveView {
 }
 
 impl LiveView {
+    /// Returns `true` if the user's actions are applied to the real nodes, not to a simulation.
+    pub fn controls_real_cluster(&self) -> bool {
+        self.acts && self.moment == Moment::Present
+    }
+
     /// Returns what the page shows, as the value of the attributes `data-real` and `data-strip`.
     pub const fn name(&self) -> &'static str {
         match self.moment {

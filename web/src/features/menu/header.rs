@@ -3,17 +3,18 @@
 use crate::features::command_button::CommandButton;
 use crate::features::menu::list::MenuButton;
 use crate::features::menu::texts;
-use crate::features::tour::view::{Press, Section, sections};
+use crate::features::tour::view::{Press, label_of, sections};
 use crate::i18n;
 use crate::ui::icons::{Icon, mark};
 use raft_lab::command::{Command, Facts};
+use raft_lab::modes::presentation::Section;
 use yew::prelude::*;
 
 /// Returns the title of the browser's tab.
 pub fn title(section: Section) -> String {
     match section {
         Section::Lab => i18n::TITLE.to_owned(),
-        _ => format!("{} \u{2013} {}", section.label(), i18n::NAME),
+        _ => format!("{} \u{2013} {}", label_of(section), i18n::NAME),
     }
 }
 

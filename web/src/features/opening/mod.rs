@@ -5,6 +5,8 @@ pub mod view;
 
 use crate::browser::storage;
 use raft_lab::Lab;
+use raft_lab::command::Command;
+pub use raft_lab::modes::opening::invitations::Invitations;
 
 /// Storage key of the introduction's state: `yes` from the first visit on, `no` after the introduction has
 /// ended.
@@ -24,7 +26,7 @@ pub fn begin(lab: &mut Lab, is_fresh: bool) {
 
 /// Shows the full page, in this visit and all later ones.
 pub fn end(lab: &mut Lab) {
-    if lab.modes().opening.is_newcomer() {
+    if is_newcomer(lab) {
         lab.change(|_, modes| modes.opening.end());
         storage::write(NEWCOMER_KEY, Some("no"));
     }
@@ -41,4 +43,34 @@ pub fn after_action(lab: &mut Lab) {
     if lab.cluster().nodes() != raft_lab::conditions::default_run::settings().nodes {
         end(lab);
     }
+}
+
+/// Returns `true` until the visitor has asked for the full page.
+pub const fn is_newcomer(lab: &Lab) -> bool {
+    lab.modes().opening.is_newcomer()
+}
+
+pub fn invitations(lab: &Lab) -> Invitations {
+    lab.modes().opening.invitations(lab.history())
+}
+
+/// Lets the run of the opening begin shortly before its first election.
+pub fn skip_initial_wait(lab: &mut Lab) {
+    if lab.modes().opening.is_intro() && !lab.is_in_lesson() {
+        lab.change(|parts, _| parts.history.skip_initial_wait());
+    }
+}
+
+/// In the opening, the commands for steps go by sentences. Returns `true` if this was such a step.
+pub fn step(command: Command, lab: &mut Lab) -> bool {
+    match command {
+        Command::Step => lab.change(|parts, modes| modes.opening.next_sentence(parts)),
+        Command::StepBack => lab.change(|parts, modes| modes.opening.previous_sentence(parts)),
+        _ => false,
+    }
+}
+
+/// Sentences count from 1.
+pub fn go_to_sentence(number: usize, lab: &mut Lab) {
+    lab.change(|parts, modes| modes.opening.go_to_sentence(parts, number));
 }

@@ -12,8 +12,8 @@ use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
 use raft_lab::history::WallLine;
-use raft_lab::modes::given::Proof;
 use raft_lab::modes::opening::invitations::Invitation;
+use raft_lab::modes::proof::Proof;
 use raft_lab::{Lab, Selection};
 use raft_sim::{Action, NodeId, Running, node_name};
 use wasm_bindgen::JsCast;
@@ -221,7 +221,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         }
         Target::Selection(selection) => return details(selection),
         Target::Link(a, b) => lab.toggle_link(a, b),
-        Target::Proof(proof) => lab.change(|parts, modes| modes.prove(parts, proof)),
+        Target::Proof(proof) => lab.prove(proof),
     }
     Request::RunChanged.into()
 }

@@ -1,4 +1,5 @@
 //! Practice: the question below the stage.
 
+pub mod address;
 mod texts;
 pub mod view;

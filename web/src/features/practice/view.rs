@@ -1,27 +1,23 @@
 //! The question, its answers and the feedback. Each has a fixed place, so that no button moves under the pointer.
 
+use crate::features::page::Page;
+use crate::features::practice::address::go_to_new_round;
 use crate::features::practice::texts;
 use crate::features::tour::texts::CHALLENGES;
 use crate::features::tour::view::{Press, button};
 use crate::ui::widgets::focus;
-use raft_lab::modes::practice::texts::{PRACTICE, SUMMARY};
-use raft_lab::modes::practice::{Button, Choice, Kind, Kinds, Plan, RoundView};
+use raft_lab::modes::practice::{Choice, Kind, Kinds, Plan, RoundView};
 use raft_lab::story::caption::Caption;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// The link that leads here from the challenges and from the end of the tour.
-pub fn invitation() -> Html {
-    html! {
-        <a class="invitation-card" data-command="practice" href="#practice"><b>{ PRACTICE.now() }</b><span class="quiet">{ SUMMARY.now() }</span></a>
-    }
-}
-
-pub fn view(round: &RoundView, caption: &Caption, onpress: &Callback<Press>) -> Html {
+pub fn view(page: &Page, round: &RoundView, caption: &Caption, onpress: &Callback<Press>) -> Html {
     // A single decision needs no story.
     let story =
         (round.is_watching && matches!(round.kind, Kind::Winners | Kind::Safe)).then(|| caption.says.clone());
-    html! { <Panel round={round.clone()} {story} onpress={onpress.clone()} /> }
+    let is_embedded = page.embedded;
+    let onround = page.on(move |kinds| go_to_new_round(kinds, is_embedded));
+    html! { <Panel round={round.clone()} {story} {onround} onpress={onpress.clone()} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -30,6 +26,8 @@ struct PanelProps {
     /// The caption of the run that is being watched.
     story: Option<String>,
     onpress: Callback<Press>,
+    /// Starts a new round.
+    onround: Callback<Kinds>,
 }
 
 #[component]
@@ -38,6 +36,7 @@ fn Panel(
         round,
         story,
         onpress,
+        onround,
     }: &PanelProps,
 ) -> Html {
     let panel = use_node_ref();
@@ -82,7 +81,7 @@ fn Panel(
                     if let Some(story) = story { <p class="quiet" aria-hidden="true">{ story }</p> } else { <code>{ &feedback.detail }</code> }
                 }
             </div>
-            <div class="course-buttons">{ if is_over { end_buttons(round.missed, onpress) } else { buttons(round, onpress) } }</div>
+            <div class="course-buttons">{ if is_over { end_buttons(round.missed, onround, onpress) } else { buttons(round, onpress) } }</div>
         </div>
     }
 }
@@ -92,7 +91,7 @@ fn option(choice: &Choice, onpress: &Callback<Press>) -> Html {
     html! {
         <button type="button" class="button" data-command="practice-answer" aria-pressed={choice.is_chosen.to_string()}
                 data-right={choice.is_right.map(|is_right| is_right.to_string())} disabled={choice.is_right.is_some()}
-                onclick={onpress.reform(move |_: MouseEvent| Press::InRound(Button::Choose(value)))}>
+                onclick={onpress.reform(move |_: MouseEvent| Press::Guess(value))}>
             { &choice.label }if choice.is_right == Some(true) { <span class="unseen">{ texts::IS_RIGHT.now() }</span> }
         </button>
     }
@@ -108,30 +107,22 @@ fn buttons(round: &RoundView, onpress: &Callback<Press>) -> Html {
     };
     html! {
         <>
-            <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::InRound(Button::Watch), onpress) } }</span>
+            <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::Show, onpress) } }</span>
             <button type="button" class="button strong" data-command="practice-next" {disabled}
-                    onclick={onpress.reform(|_: MouseEvent| Press::InRound(Button::Next))}>{ label.now() }</button>
+                    onclick={onpress.reform(|_: MouseEvent| Press::Continue)}>{ label.now() }</button>
             <span class="quiet">{ texts::position(round.number) }</span>
         </>
     }
 }
 
-fn end_buttons(missed: Kinds, onpress: &Callback<Press>) -> Html {
-    let new = |class| {
-        button(
-            "practice-new",
-            texts::NEW_ROUND,
-            class,
-            Press::Practice(Kinds::ALL),
-            onpress,
-        )
-    };
+fn end_buttons(missed: Kinds, onround: &Callback<Kinds>, onpress: &Callback<Press>) -> Html {
+    let new = |class| button("practice-new", texts::NEW_ROUND, class, Kinds::ALL, onround);
     html! {
         <>
             if missed == Kinds::NONE {
                 <span />{ new("strong") }
             } else {
-                { new("") }{ button("practice-more", texts::MORE, "strong", Press::Practice(missed), onpress) }
+                { new("") }{ button("practice-more", texts::MORE, "strong", missed, onround) }
             }
             { button("course-challenges", CHALLENGES, "quiet-button", Press::Challenges, onpress) }
         </>

@@ -8,8 +8,9 @@ use crate::features::rules::trial::{Bet, Outcome, Trial, WorkerNews};
 use crate::features::runs::Runs;
 use crate::ui::widgets::{focus, show_nearest};
 use raft_lab::Lab;
-use raft_lab::actions::rules::{current, rewrite, set_switch};
+use raft_lab::actions::rules::{current, edits_to_test, rewrite, set_switch};
 use raft_lab::command::Command;
+use raft_lab::conditions::deviations::Deviations;
 use raft_lab::history::branches::BranchId;
 use raft_lab::story::rules::{self, Reading};
 use raft_sim::edits::{Expression, Finding, ParseError, RuleName};
@@ -122,7 +123,13 @@ impl RulesPanel {
             }
             Msg::CancelTyping => (self.draft, self.next_focus) = (None, Some("[data-command=rule-edit]")),
             Msg::Try(rule, text) => return self.try_text(rule, text, lab),
-            Msg::Test => self.start_trial(lab),
+            Msg::Test => {
+                let before = lab.branches().current();
+                self.start_trial(lab);
+                if lab.branches().current() != before {
+                    return Request::RunChanged.into();
+                }
+            }
             Msg::Bet(bet) => {
                 self.trial.iter_mut().for_each(|trial| trial.bet = Some(bet));
                 self.next_focus = Some(".rule-verdict");
@@ -208,8 +215,8 @@ impl RulesPanel {
         }
     }
 
-    fn start_trial(&mut self, lab: &Lab) {
-        let edits: Vec<_> = lab.cluster().edits().cloned().collect();
+    fn start_trial(&mut self, lab: &mut Lab) {
+        let edits = edits_to_test(lab);
         self.trials += 1;
         self.trial =
             (!edits.is_empty()).then(|| Trial::start(self.trials, edits, self.send.reform(Msg::Worker)));
@@ -220,9 +227,10 @@ impl RulesPanel {
 
     /// Returns the trial, unless the cluster has other rules by now.
     pub(super) fn current_trial(&self, lab: &Lab) -> Option<&Trial> {
-        self.trial
-            .as_ref()
-            .filter(|trial| lab.cluster().edits().eq(&trial.edits))
+        self.trial.as_ref().filter(|trial| {
+            let Deviations { switches, edits } = Deviations::of(lab.cluster());
+            switches.is_empty() && edits == trial.edits
+        })
     }
 
     /// Returns the harm of the cluster's rules: from the search, or from a run that was opened.

@@ -2,7 +2,7 @@
 
 use crate::i18n::{self, Text, language};
 use raft_lab::say;
-use raft_sim::edits::{Finding, RuleName};
+use raft_sim::edits::{Expression, Finding, RuleName};
 use raft_sim::story::{and, rule_title};
 
 pub(super) const REWRITE: Text = Text::new("Rewrite a rule", "Eine Regel umschreiben");
@@ -128,10 +128,10 @@ pub(super) fn switches(has_rule: bool, count: usize, off: usize) -> String {
 }
 
 /// The warning above the stage.
-pub fn rewritten(rules: &[RuleName]) -> String {
-    let titles: Vec<_> = rules
+pub fn rewritten(edits: &[Expression]) -> String {
+    let titles: Vec<_> = edits
         .iter()
-        .map(|rule| rule_title(language(), *rule))
+        .map(|edit| rule_title(language(), edit.rule()))
         .map(|title| say!("“{title}”", "„{title}“"))
         .collect();
     let titles = and(language(), &titles);

@@ -5,8 +5,8 @@ use crate::features::request::Reply;
 use crate::features::runs::Runs;
 use crate::i18n;
 use raft_lab::Lab;
-
-use raft_lessons::{LessonLink, Verdict};
+use raft_lab::modes::presentation::Progress;
+use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 
 impl Runs {
@@ -67,26 +67,17 @@ impl Runs {
         }
     }
 
-    /// Puts the current chapter or challenge into the address, and saves the progress.
+    /// Puts the open lesson into the address, and saves its progress.
     pub fn save_progress(&self, lab: &Lab) {
-        let Some(fragment) = lab.modes().lesson_address() else {
+        let Some(fragment) = lab.address() else {
             return self.put_lesson_in_address(lab);
         };
-        if lab
-            .modes()
-            .chapter()
-            .is_some_and(|chapter| chapter.number().is_some())
-        {
-            storage::save_tour(&fragment);
-        }
-        if let Some(game) = lab.modes().challenge().filter(|game| !game.is_demo())
-            && let Verdict::Solved { moves, .. } = game.referee().verdict()
-        {
-            storage::save_solved(&game.challenge().name, moves);
-        }
         address::set_fragment(Some(&fragment));
-        if let Some(round) = lab.modes().practice() {
-            address::set_state(&round.progress());
+        match lab.progress() {
+            Some(Progress::TourStep) => storage::save_tour(&fragment),
+            Some(Progress::Solved { challenge, moves }) => storage::save_solved(&challenge, moves),
+            Some(Progress::ForReload(text)) => address::set_state(&text),
+            None => {}
         }
     }
 

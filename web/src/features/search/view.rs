@@ -7,8 +7,8 @@ use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n;
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
+use raft_lab::conditions::deviations::Deviations;
 use raft_sim::goal::Goal;
-use raft_sim::mutants::Mutant;
 use raft_sim::{EventId, Recording};
 use raftarium_finder::SearchRequest;
 use std::cell::RefCell;
@@ -30,8 +30,8 @@ impl PartialEq for Search {
 #[derive(Properties, PartialEq)]
 pub struct FindProps {
     pub search: Search,
-    /// The switches that are off in the lab. They are off in the search, too.
-    pub off: Vec<&'static Mutant>,
+    /// Those of the lab. The search takes the switches, and says that it leaves out the edits.
+    pub deviations: Deviations,
     /// Called with the run to open, and with the event at which to open it.
     pub onopen: Callback<(Recording, EventId)>,
     pub onclose: Callback<()>,
@@ -63,7 +63,8 @@ impl Component for Find {
     fn create(ctx: &Context<Self>) -> Self {
         let rule = ctx
             .props()
-            .off
+            .deviations
+            .switches
             .iter()
             .map(|switch| switch.name)
             .collect::<Vec<_>>()
@@ -122,7 +123,8 @@ impl Component for Find {
             <Dialog name="find" title={Command::Find.label().now()} onclose={ctx.props().onclose.clone()}>
                 <p class="quiet">{ i18n::FIND_HELP.now() }</p>
                 { field("goal", i18n::FIND_GOAL.now(), running, &link.callback(Msg::Goal), self.goals()) }
-                { for ctx.props().off.iter().map(|switch| html! { <p class="rule-off-row">{ rule_off(switch, None) }</p> }) }
+                if !ctx.props().deviations.edits.is_empty() { <p class="rule-off-row">{ i18n::FIND_IGNORES_EDITS.now() }</p> }
+                { for ctx.props().deviations.switches.iter().map(|switch| html! { <p class="rule-off-row">{ rule_off(switch, None) }</p> }) }
                 { self.task.view() }
                 <div class="actions">
                     if found {

@@ -138,8 +138,8 @@ impl Export {
     }
 
     fn copy_link(&self, lab: &mut Lab, runs: &Runs) {
-        let round = lab.modes().practice().and_then(|_| lab.modes().lesson_address());
-        let Some(mut fragment) = round.or_else(|| fragment(lab)) else {
+        let own = lab.address().filter(|_| lab.presentation().shares_address);
+        let Some(mut fragment) = own.or_else(|| fragment(lab)) else {
             return;
         };
         if let Some(challenge) = runs.own_challenge(lab) {

@@ -3,7 +3,7 @@
 use crate::features::gallery::texts::GALLERY;
 use crate::features::rules::view as rules;
 use crate::features::tour::texts::{self, CHALLENGES, LAB};
-use crate::features::tour::view::Press;
+use crate::features::tour::view::{Press, invitations};
 use crate::i18n::Text;
 use crate::ui::dialogs::Dialog;
 use yew::prelude::*;
@@ -20,8 +20,7 @@ const NEXT_STEPS: [(&str, Text, Text, Press); 4] = [
     ("lab", LAB, texts::RECAP_LAB, Press::Lab),
 ];
 
-/// `practice` is the link to a round of practice.
-pub fn recap(practice: Html, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
+pub fn recap(onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
     let card = |(name, title, help, press): (&'static str, Text, Text, Press)| {
         html! {
             <button type="button" class="chapter-card" data-next={name} onclick={onpress.reform(move |_: MouseEvent| press)}>
@@ -33,7 +32,7 @@ pub fn recap(practice: Html, onpress: &Callback<Press>, onclose: Callback<()>) -
         <Dialog name="recap" title={texts::RECAP_TITLE.now()} {onclose}>
             <ol class="recap-points">{ for texts::RECAP_POINTS.map(|point| html! { <li>{ point.now() }</li> }) }</ol>
             <h3>{ texts::RECAP_NEXT.now() }</h3>
-            { practice }
+            { invitations() }
             { rules::invitation() }
             <div class="recap-next">{ for NEXT_STEPS.map(card) }</div>
         </Dialog>

@@ -1,6 +1,6 @@
 //! The tour and the challenges on the page: their buttons, addresses and keys.
 
-use crate::browser::{self, address, gallery, storage, window_height};
+use crate::browser::{address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
 use crate::features::layout::{Overlay, zoom};
 use crate::features::page::Page;
@@ -12,18 +12,16 @@ use crate::features::tour::chapter::{Buttons, chapter_view, tools};
 use crate::features::tour::chapters::chapters;
 use crate::features::tour::texts;
 use crate::features::tour::view as lesson;
-use crate::features::tour::view::{Press, Section};
-use crate::i18n;
+use crate::features::tour::view::Press;
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
 use raft_lab::Lab;
 use raft_lab::LessonPosition;
 use raft_lab::command::Command;
 use raft_lab::modes::challenge::{self, CHALLENGES};
-use raft_lab::modes::chapter::OpenChapter;
 use raft_lab::modes::chapter::tour;
-use raft_lab::modes::practice::{Button, Kinds, Plan};
-use raft_lessons::{GLOSSARY, LessonAction, Progress};
+use raft_lab::modes::presentation::{Panel, Section};
+use raft_lessons::{GLOSSARY, Progress};
 use yew::prelude::*;
 
 #[derive(Debug)]
@@ -217,31 +215,6 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             runs.after_new_run(lab);
             return Some(Request::CloseOverlay);
         }
-        Press::Practice(kinds) => {
-            let Some(seed) = browser::new_seed() else {
-                lab.show_error(i18n::NO_ENTROPY);
-                return None;
-            };
-            // Four digits are easy to write on a board.
-            return Some(begin_round(
-                Plan {
-                    seed: seed & 0xffff,
-                    kinds,
-                },
-                "",
-                lab,
-                runs,
-            ));
-        }
-        Press::Round(plan) => {
-            return Some(begin_round(
-                plan,
-                &address::state().unwrap_or_default(),
-                lab,
-                runs,
-            ));
-        }
-        Press::InRound(button) => lab.practise(button),
         Press::Recap => return Some(Request::Open(Overlay::Recap)),
         Press::CopySolution => return Some(Request::Command(Command::CopyLink)),
         Press::Challenges => return Some(Request::Open(Overlay::Challenges)),
@@ -263,13 +236,6 @@ fn begin_chapter(number: usize, stop: usize, lab: &mut Lab, runs: &mut Runs) -> 
         runs.after_new_run(lab);
     }
     Some(Request::RevealStage)
-}
-
-fn begin_round(plan: Plan, progress: &str, lab: &mut Lab, runs: &mut Runs) -> Request {
-    runs.before_new_run(lab);
-    lab.begin_practice(plan, progress);
-    runs.after_new_run(lab);
-    Request::RevealStage
 }
 
 fn chapter_number(lab: &Lab) -> Option<usize> {
@@ -297,8 +263,8 @@ fn after_chapter(lab: &Lab) -> Press {
     }
 }
 
-/// Returns the button that opens the address `tour`, `tour/CHAPTER/STOP`, `challenges`, `challenge/NAME`,
-/// `practice`, `practice/SEED` or `glossary/WORD`. Returns `None` for any other address.
+/// Returns the button that opens the address `tour`, `tour/CHAPTER/STOP`, `challenges`, `challenge/NAME` or
+/// `glossary/WORD`. Returns `None` for any other address.
 pub fn route(fragment: &str) -> Option<Press> {
     let mut parts = fragment.split('/');
     Some(match (parts.next()?, parts.next(), parts.next()) {
@@ -315,8 +281,6 @@ pub fn route(fragment: &str) -> Option<Press> {
             let word = word.map(|word| word.replace("%20", " "));
             Press::Glossary(word.as_deref().and_then(known).map(|known| known.name))
         }
-        ("practice", None, _) => Press::Practice(Kinds::ALL),
-        ("practice", ..) => Press::Round(Plan::from_address(fragment)?),
         ("challenges", None, _) => Press::Challenges,
         ("challenge", Some(name), None) => {
             let named =
@@ -332,9 +296,6 @@ pub fn route(fragment: &str) -> Option<Press> {
 pub fn key(key: &str, lab: &Lab) -> Option<Press> {
     match key {
         _ if !in_chapter(lab) => None,
-        "Enter" | "ArrowRight" | "PageDown" | " " if lab.modes().practice().is_some() => {
-            Some(Press::InRound(Button::Next))
-        }
         " " | "Enter" | "ArrowRight" | "PageDown" if !in_exercise(lab) => Some(Press::Continue),
         "ArrowLeft" | "PageUp" => Some(Press::Back),
         _ => None,
@@ -348,39 +309,24 @@ pub fn in_exercise(lab: &Lab) -> bool {
         .is_some_and(|open| open.guide().progress() == Progress::Tries)
 }
 
-/// Returns false in a chapter none of whose exercises needs the client's command field.
+/// Returns false in a lesson that does not need the client's command field.
 pub fn has_form(lab: &Lab) -> bool {
-    let Some(guide) = lab.modes().chapter().map(OpenChapter::guide) else {
-        return lab.modes().practice().is_none();
-    };
-    let exercises = guide
-        .chapter()
-        .stops
-        .iter()
-        .filter_map(|stop| stop.exercise.as_ref());
-    let mut solutions = exercises.flat_map(|exercise| &exercise.shown);
-    solutions.any(|action| matches!(action, LessonAction::Submit(..)))
+    !lab.presentation().hides_command_field
 }
 
 /// Returns the part of the page that is open.
-pub const fn section(lab: &Lab, overlay: Option<&Overlay>) -> Section {
+pub fn section(lab: &Lab, overlay: Option<&Overlay>) -> Section {
     match overlay {
-        Some(Overlay::Chapters) => return Section::Tour,
-        Some(Overlay::Challenges) => return Section::Challenge,
-        Some(Overlay::Gallery(_)) => return Section::Gallery,
-        _ => {}
-    }
-    match lab.modes() {
-        modes if modes.card().is_some() => Section::Gallery,
-        modes if modes.chapter().is_some() => Section::Tour,
-        modes if modes.challenge().is_some() || modes.practice().is_some() => Section::Challenge,
-        _ => Section::Lab,
+        Some(Overlay::Chapters) => Section::Tour,
+        Some(Overlay::Challenges) => Section::Challenge,
+        Some(Overlay::Gallery(_)) => Section::Gallery,
+        _ => lab.presentation().section,
     }
 }
 
-/// Returns true if a chapter or a round of practice is open. The page then hides most of its other parts.
-pub const fn in_chapter(lab: &Lab) -> bool {
-    lab.modes().chapter().is_some() || lab.modes().practice().is_some()
+/// Returns true if the open lesson goes step by step, as a chapter does. The page then hides most of its other parts.
+pub fn in_chapter(lab: &Lab) -> bool {
+    lab.presentation().panel == Panel::Steps
 }
 
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.

@@ -3,7 +3,8 @@
 use crate::features::gallery::texts as gallery_texts;
 use crate::features::tour::texts as words;
 use crate::i18n::{Language, Text};
-use raft_lab::modes::practice::{Button, Kinds, Plan};
+use raft_lab::modes::LISTED;
+use raft_lab::modes::presentation::Section;
 use yew::prelude::*;
 
 /// A button of the tour, a challenge or the navigation, named after what it does.
@@ -35,12 +36,6 @@ pub enum Press {
     Chapters,
     /// Open the summary that ends the tour.
     Recap,
-    /// Start a round of practice with a new seed.
-    Practice(Kinds),
-    /// Open the round that the address names.
-    Round(Plan),
-    /// A button of the open round.
-    InRound(Button),
     /// Open the list of challenges.
     Challenges,
     /// Open the gallery: runs in which a part of Raft is switched off.
@@ -49,46 +44,47 @@ pub enum Press {
     Glossary(Option<&'static str>),
 }
 
-/// The main parts of the page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Section {
-    Lab,
-    Tour,
-    Challenge,
-    Gallery,
+/// Finds the section whose tab has this name in either language, such as `lab` or `Break%20Raft`.
+pub(crate) fn section_named(fragment: &str) -> Option<Section> {
+    let name = fragment.replace("%20", " ").replace('-', " ");
+    [Section::Lab, Section::Tour, Section::Challenge, Section::Gallery]
+        .into_iter()
+        .find(|section| {
+            [Language::English, Language::German]
+                .into_iter()
+                .any(|language| label_of(*section).of(language).eq_ignore_ascii_case(&name))
+        })
 }
 
-impl Section {
-    /// Finds the section whose tab has this name in either language, such as `lab` or `Break%20Raft`.
-    pub(crate) fn named(fragment: &str) -> Option<Self> {
-        let name = fragment.replace("%20", " ").replace('-', " ");
-        [Self::Lab, Self::Tour, Self::Challenge, Self::Gallery]
-            .into_iter()
-            .find(|section| {
-                [Language::English, Language::German]
-                    .into_iter()
-                    .any(|language| section.label().of(language).eq_ignore_ascii_case(&name))
-            })
+/// Returns the fragment of a section's address. The lab has none.
+pub(crate) const fn fragment_of(section: Section) -> Option<&'static str> {
+    match section {
+        Section::Lab => None,
+        Section::Tour => Some("tour"),
+        Section::Challenge => Some("challenges"),
+        Section::Gallery => Some("gallery"),
     }
+}
 
-    /// Returns the fragment of the section's address. The lab has none.
-    pub(crate) const fn fragment(self) -> Option<&'static str> {
-        match self {
-            Self::Lab => None,
-            Self::Tour => Some("tour"),
-            Self::Challenge => Some("challenges"),
-            Self::Gallery => Some("gallery"),
-        }
+pub const fn label_of(section: Section) -> Text {
+    match section {
+        Section::Lab => words::LAB,
+        Section::Tour => words::TOUR,
+        Section::Challenge => words::CHALLENGES,
+        Section::Gallery => gallery_texts::GALLERY,
     }
+}
 
-    pub const fn label(self) -> Text {
-        match self {
-            Self::Lab => words::LAB,
-            Self::Tour => words::TOUR,
-            Self::Challenge => words::CHALLENGES,
-            Self::Gallery => gallery_texts::GALLERY,
+/// The links to the lessons that have no file, for the list of challenges and the end of the tour.
+pub fn invitations() -> Html {
+    let links = LISTED.iter().map(|lesson| {
+        html! {
+            <a class="invitation-card" data-command={lesson.address} href={format!("#{}", lesson.address)}>
+                <b>{ lesson.title.now() }</b><span class="quiet">{ lesson.summary.now() }</span>
+            </a>
         }
-    }
+    });
+    links.collect()
 }
 
 /// The navigation between the main parts of the page.
@@ -96,7 +92,7 @@ pub fn sections(at: Section, onpress: &Callback<Press>) -> Html {
     let button = |name: &'static str, section: Section, press: Press| {
         html! {
             <button type="button" class="button quiet-button" data-place={name} aria-current={(at == section).then_some("page")}
-                    onclick={onpress.reform(move |_: MouseEvent| press)}>{ section.label().now() }</button>
+                    onclick={onpress.reform(move |_: MouseEvent| press)}>{ label_of(section).now() }</button>
         }
     };
     html! {
@@ -109,12 +105,12 @@ pub fn sections(at: Section, onpress: &Callback<Press>) -> Html {
     }
 }
 
-pub(crate) fn button(
+pub(crate) fn button<T: Copy + 'static>(
     name: &'static str,
     label: Text,
     class: &'static str,
-    press: Press,
-    onpress: &Callback<Press>,
+    press: T,
+    onpress: &Callback<T>,
 ) -> Html {
     let onclick = onpress.reform(move |_: MouseEvent| press);
     html! { <button type="button" class={classes!("button", class)} data-command={name} {onclick}>{ label.now() }</button> }

@@ -4,7 +4,7 @@ use crate::stage::board::Geometry;
 use crate::stage::board::remarks::width;
 use crate::stage::svg::{add, add_rect, add_text};
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::modes::chapter::focus::Note;
+use raft_lab::modes::focus::Note;
 use web_sys::Element;
 
 /// The room between the label and the entries.

@@ -7,7 +7,7 @@ use crate::stage::layout::count_as_f64;
 use crate::stage::svg::{add, add_text, set};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, decimal};
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use web_sys::Element;
 
 const SIGNS: [&str; 2] = ["m-4 -3.5h8v7h-8z", "m0 -4.5l5 8h-10z"];

@@ -13,7 +13,7 @@ use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_rect, add_text, push_number, set, set_flag, set_line};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::modes::chapter::focus::Note;
+use raft_lab::modes::focus::Note;
 use raft_lessons::Sign;
 use raft_sim::node_name;
 use web_sys::Element;

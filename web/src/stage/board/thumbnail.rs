@@ -8,7 +8,7 @@ use crate::stage::board::{Geometry, remarks, row};
 use crate::stage::scene::{DisplayOptions, Motion, Scene};
 use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
-use raft_lab::modes::chapter::focus::Focus;
+use raft_lab::modes::focus::Focus;
 use raft_sim::{Cluster, Micros, NodeId, Observed, letter};
 use raft_tape::trace::{self, Step, Trace};
 use web_sys::Element;

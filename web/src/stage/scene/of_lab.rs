@@ -2,9 +2,7 @@
 
 use crate::stage::scene::{ClientMark, DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
 use raft_lab::Lab;
-use raft_lab::modes::card::OpenCard;
-use raft_lab::modes::practice::Round;
-use raft_lab::modes::real::AbsenceReason;
+use raft_lab::modes::drawing::{AbsenceReason, Messages};
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
 use raft_lab::story::caption::has_other_quorum;
@@ -40,21 +38,18 @@ impl Scene {
     /// The scene of the current branch.
     pub fn of(lab: &Lab, motion: Motion) -> Self {
         let mut scene = Self::of_run(lab, lab.run(), motion);
-        scene.answers = lab
-            .modes()
-            .given
-            .answers(lab.history())
-            .cloned()
-            .unwrap_or_default();
-        scene.followed = lab.modes().given.followed(lab.history());
-        if let Some(round) = lab.modes().practice() {
-            scene.show_practice(round);
+        let drawing = lab.drawing();
+        (scene.answers, scene.followed) = (drawing.answers, drawing.followed);
+        if let Messages::Only(shown) = drawing.messages {
+            scene.fade = Micros::ZERO;
+            scene.messages.retain(|message| Some(message.name) == shown);
+            scene.messages.iter_mut().for_each(|message| message.along = 0.5);
         }
         if !lab.is_in_lesson() && lab.cluster().given().is_none() {
             scene.repairs = lab.narration().repairs();
         }
         for mark in &mut scene.nodes {
-            if let Some((why, since)) = lab.modes().real.absence(lab.parts(), mark.id) {
+            if let Some((_, why, since)) = drawing.absent.iter().find(|(node, ..)| *node == mark.id) {
                 mark.fact = match why {
                     AbsenceReason::Silent => Fact::Silent(since.0 / 1_000_000),
                     AbsenceReason::NoTape => Fact::NoTape,
@@ -63,18 +58,6 @@ impl Scene {
             }
         }
         scene
-    }
-
-    /// Other messages and recent events would give the answer away.
-    fn show_practice(&mut self, round: &Round) {
-        (self.answers, self.followed) = (round.answers(), round.followed());
-        if round.is_at_question() {
-            self.fade = Micros::ZERO;
-            self.messages
-                .retain(|message| Some(message.name) == round.message());
-            // It is about to arrive, and would lie on its receiver.
-            self.messages.iter_mut().for_each(|message| message.along = 0.5);
-        }
     }
 
     /// The scene of any run, at the speed of the lab.
@@ -97,9 +80,7 @@ impl Scene {
                 .messages
                 .extend(delivered(cluster, lab.playback().span_of(REPLAY_MICROS)));
         }
-        if let Some(violation) =
-            last_broken(run).filter(|_| !lab.modes().card().is_some_and(OpenCard::has_open_bet))
-        {
+        if let Some(violation) = last_broken(run).filter(|_| !lab.drawing().hides_violations) {
             scene.mark_broken(violation);
         }
         if !lab.playing() || speed.slower_than(READABLE_SPEED) {

@@ -32,7 +32,7 @@ fn own_challenge_has_no_address_of_a_built_in_one() {
     let mut lab = lab();
     let built_in = challenge::built_in(0).unwrap();
     lab.begin_challenge(built_in.clone(), Some(0));
-    let address = |lab: &Lab| lab.modes().lesson_address();
+    let address = |lab: &Lab| lab.address();
     assert_eq!(address(&lab), Some(format!("challenge/{}", built_in.name)));
     lab.begin_challenge(built_in, None);
     assert_eq!(address(&lab), None);

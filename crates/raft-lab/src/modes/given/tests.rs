@@ -3,10 +3,13 @@
 use super::*;
 use crate::Lab;
 use crate::actions::replay::what_if;
+use crate::actions::rules::{rewrite, set_switch};
 use crate::conditions::rule::Rule;
 use crate::playback::clock::Speed;
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::given::{FIGURE_7, FIGURE_8_C};
-use raft_sim::{Action, Settings};
+use raft_sim::mutants::Mutant;
+use raft_sim::{Action, Index, NodeId, Settings};
 
 /// Entry 1 of B is lost only after another leader has come and gone.
 const TWO_ROUNDS: &str = "3\n1 4\n1 2 5";
@@ -88,7 +91,7 @@ fn proof_stops_with_its_result_and_leads_back_to_the_answers() {
     ] {
         let mut lab = lab_with(text);
         lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-        lab.change(|parts, modes| modes.given.prove(parts, proof));
+        lab.prove(proof);
         assert!(lab.modes().given.answers(lab.history()).is_none());
         assert!(watch(&mut lab).last().unwrap().starts_with(result), "{result}");
         for line in lab.narration().story() {
@@ -106,7 +109,7 @@ fn proof_stops_with_its_result_and_leads_back_to_the_answers() {
 #[test]
 fn proof_in_which_the_user_has_acted_claims_nothing_and_is_kept() {
     let mut lab = lab_with(FIGURE_7);
-    lab.change(|parts, modes| modes.given.prove(parts, Proof::Election(NodeId(2))));
+    lab.prove(Proof::Election(NodeId(2)));
     watch(&mut lab);
     lab.act(Action::Restart { node: NodeId(1) });
     assert_eq!(lab.modes().given.result(lab.history()), None);
@@ -149,7 +152,7 @@ fn story_knows_the_nodes_that_never_started() {
 #[test]
 fn proof_tells_of_the_leader_that_comes_between() {
     let mut lab = lab_with(TWO_ROUNDS);
-    lab.change(|parts, modes| modes.given.prove(parts, Proof::Loss(NodeId(2), Index(1))));
+    lab.prove(Proof::Loss(NodeId(2), Index(1)));
     let captions = watch(&mut lab);
     for says in ["C has won, but", "The leader crashes"] {
         let frames = captions.iter().filter(|caption| caption.starts_with(says));
@@ -161,7 +164,7 @@ fn proof_tells_of_the_leader_that_comes_between() {
 fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
     for millis in sweep::sample((5..400).step_by(15)) {
         let mut lab = lab_with(TWO_ROUNDS);
-        lab.change(|parts, modes| modes.given.prove(parts, Proof::Loss(NodeId(2), Index(1))));
+        lab.prove(Proof::Loss(NodeId(2), Index(1)));
         lab.advance_to(Instant(millis * 1_000));
         assert!(lab.act(Action::MendAll));
         lab.act_all(lab.cluster().leader().map(|node| Action::Stop { node }));
@@ -198,7 +201,7 @@ fn stop_and_start_change_an_editable_table_and_keep_the_settings() {
 fn elections_of_the_table_are_not_listed_beside_later_ones() {
     let mut lab = lab_with(TWO_ROUNDS);
     lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-    lab.change(|parts, modes| modes.given.prove(parts, Proof::Loss(NodeId(2), Index(1))));
+    lab.prove(Proof::Loss(NodeId(2), Index(1)));
     watch(&mut lab);
     assert!(lab.modes().given.candidates(lab.history()).is_empty());
     lab.change(|parts, modes| modes.given.back_to_table(parts));
@@ -252,4 +255,43 @@ fn safe_entry_of_a_table_has_a_reason_and_is_not_called_uncommitted() {
         "{text}"
     );
     assert!(!text.to_lowercase().contains("not committed"), "{text}");
+}
+
+#[test]
+fn table_keeps_the_users_raft_and_says_that_its_answers_are_the_papers() {
+    let both = "term >= currentTerm and lastLogTerm >= myLastLogTerm and lastLogIndex >= myLastLogIndex";
+    let edit = |lab: &mut Lab| rewrite(lab, &Expression::parse(RuleName::Vote, both).unwrap());
+    let core = |lab: &mut Lab| set_switch(lab, Mutant::named("vote_checks_log").unwrap(), false);
+    let host = |lab: &mut Lab| set_switch(lab, Mutant::named("applied_in_order").unwrap(), false);
+    for deviate in [&edit as &dyn Fn(&mut Lab), &core, &host] {
+        let mut lab = lab_with("1 1 1 1\n1 1 1 1 stopped\n1 1 2");
+        lab.change(|_, modes| modes.given.allow_edits());
+        deviate(&mut lab);
+        let deviations = Deviations::of(lab.cluster());
+        assert!(!deviations.is_empty());
+        let ask = |lab: &mut Lab| {
+            lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
+            assert!(
+                lab.caption().says.starts_with("By the paper’s rules: "),
+                "{:?}",
+                lab.caption()
+            );
+            assert_eq!(Deviations::of(lab.cluster()), deviations);
+        };
+        ask(&mut lab);
+        lab.prove(Proof::Election(NodeId(3)));
+        assert!(watch(&mut lab).last().unwrap().starts_with("C has won"));
+        ask(&mut lab);
+        lab.act(Action::Restart { node: NodeId(2) });
+        ask(&mut lab);
+        let typed = Table::parse("1\n1\n1").unwrap();
+        lab.change(|parts, modes| modes.given.edit(parts, &typed));
+        lab.advance_to(Instant(500_000));
+        ask(&mut lab);
+
+        // An address means the same to everybody.
+        lab.change(|parts, modes| modes.given.open(parts, &typed));
+        lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
+        assert!(Deviations::of(lab.cluster()).is_empty() && !lab.caption().says.contains("paper"));
+    }
 }

@@ -8,20 +8,32 @@ use raft_sim::given::{Candidate, Row, Table};
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{LogId, NodeId, Term, node_name};
 
-pub(super) const STARTS_HERE: Text = Text::new(
+pub(crate) const STARTS_HERE: Text = Text::new(
     "The cluster starts from these logs.",
     "Der Cluster startet mit diesen Logs.",
 );
-pub(super) const STARTS_HERE_WHY: Text = Text::new(
+pub(crate) const STARTS_HERE_WHY: Text = Text::new(
     "Each cell shows the term of an entry. No node knows what is committed.",
     "Jede Zelle zeigt den Term eines Eintrags. Kein Knoten weiß, was committet ist.",
 );
 
-pub(super) const ABOUT_THE_TABLE: Text = Text::new(
+pub(crate) const ABOUT_THE_TABLE: Text = Text::new(
     "The answer is about the table, with every link working. What you did since stays as a branch.",
     "Die Antwort gilt für die Tabelle, mit heilen Verbindungen. Was du seither getan hast, bleibt als Zweig.",
 );
-pub(super) const PROOF_FAILED: Text = Text::new(
+pub const IGNORES_YOUR_RULES: Text = Text::new(
+    "The answers ignore the rules that you have changed. “Run from here” uses yours.",
+    "Die Antworten ignorieren deine geänderten Regeln. „Ab hier abspielen“ verwendet sie.",
+);
+
+pub(crate) fn by_the_paper(answer: &str) -> String {
+    say!(
+        "By the paper’s rules: {answer}",
+        "Nach den Regeln des Papers: {answer}"
+    )
+}
+
+pub(crate) const PROOF_FAILED: Text = Text::new(
     "The run that shows this could not be played. That is a fault of Raftarium: please report it with this address.",
     "Der Lauf, der das zeigt, ließ sich nicht abspielen. Das ist ein Fehler von Raftarium: Bitte melde ihn mit dieser Adresse.",
 );
@@ -31,7 +43,7 @@ fn row(table: &Table, node: NodeId) -> Option<&Row> {
         .find_map(|(other, row)| (other == node).then_some(row))
 }
 
-pub(super) fn winners(candidates: &[Candidate], needed: u32) -> (String, String) {
+pub(crate) fn winners(candidates: &[Candidate], needed: u32) -> (String, String) {
     let winners = candidates.iter().filter(|one| one.can_win);
     let mut winners: Vec<_> = winners.map(|one| node_name(one.node).to_string()).collect();
     let Some(last) = winners.pop() else {
@@ -116,7 +128,7 @@ pub fn verdict(table: &Table, candidate: &Candidate) -> String {
     }
 }
 
-pub(super) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
+pub(crate) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
     let count = terms.len();
     let says = match count {
         0 => say!("No entry is safe.", "Kein Eintrag ist sicher."),
@@ -141,7 +153,7 @@ pub(super) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
     (says, why.into())
 }
 
-pub(super) fn branch_name(proof: Proof) -> String {
+pub(crate) fn branch_name(proof: Proof) -> String {
     match proof {
         Proof::Election(node) => {
             let node = node_name(node);
@@ -151,7 +163,7 @@ pub(super) fn branch_name(proof: Proof) -> String {
     }
 }
 
-pub(super) fn leads_briefly(leader: NodeId) -> (String, String) {
+pub(crate) fn leads_briefly(leader: NodeId) -> (String, String) {
     let leader = node_name(leader);
     (
         say!(
@@ -165,7 +177,7 @@ pub(super) fn leads_briefly(leader: NodeId) -> (String, String) {
     )
 }
 
-pub(super) fn leader_fails() -> (String, String) {
+pub(crate) fn leader_fails() -> (String, String) {
     (
         say!(
             "The leader crashes before the repair is complete.",
@@ -178,7 +190,7 @@ pub(super) fn leader_fails() -> (String, String) {
     )
 }
 
-pub(super) fn has_won(node: NodeId) -> (String, String) {
+pub(crate) fn has_won(node: NodeId) -> (String, String) {
     let node = node_name(node);
     (
         say!(
@@ -192,7 +204,7 @@ pub(super) fn has_won(node: NodeId) -> (String, String) {
     )
 }
 
-pub(super) fn has_lost(candidate: &Candidate) -> (String, String) {
+pub(crate) fn has_lost(candidate: &Candidate) -> (String, String) {
     let node = node_name(candidate.node);
     (
         say!(
@@ -203,7 +215,7 @@ pub(super) fn has_lost(candidate: &Candidate) -> (String, String) {
     )
 }
 
-pub(super) fn is_lost(table: &Table, LogId { term, index }: LogId, leader: NodeId) -> (String, String) {
+pub(crate) fn is_lost(table: &Table, LogId { term, index }: LogId, leader: NodeId) -> (String, String) {
     let leader = node_name(leader);
     let returned = if table.rows().iter().any(|row| row.is_stopped) {
         say!(

@@ -79,7 +79,7 @@ impl Plan {
         })
     }
 
-    pub(super) fn address(self) -> String {
+    pub fn address(self) -> String {
         let names: Vec<_> = self.kinds.iter().map(Kind::name).collect();
         match self.kinds {
             Kinds::ALL => format!("practice/{:x}", self.seed),

@@ -3,7 +3,7 @@
 use super::mistakes::Mistake;
 use super::plan::{Kind, Rng};
 use super::situation::{self, Delivery, ENTRIES_MAX};
-use crate::modes::given::Proof;
+use crate::modes::proof::Proof;
 use crate::story::safe::{lacking, rank};
 use raft_sim::edits::{Decision, Name, RuleName};
 use raft_sim::given::{self, Candidate, Table};

@@ -11,7 +11,7 @@ use raft_sim::{Index, NodeId, Observed, Settings};
 
 fn lab_with(address: &str, progress: &str) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
-    lab.begin_practice(Plan::from_address(address).unwrap(), progress);
+    lab.change(|parts, modes| open(parts, modes, Plan::from_address(address).unwrap(), progress));
     lab
 }
 
@@ -42,12 +42,10 @@ fn answer(lab: &mut Lab, labels: &[String]) -> bool {
     let view = round(lab).view();
     for label in labels {
         let option = view.options.iter().find(|option| option.label == *label);
-        lab.practise(Button::Choose(
-            option.unwrap_or_else(|| panic!("{label} in {view:?}")).value,
-        ));
+        lab.guess(option.unwrap_or_else(|| panic!("{label} in {view:?}")).value);
     }
     if view.kind.asks_for_set() {
-        lab.practise(Button::Next);
+        lab.go_on();
     }
     round(lab).view().feedback.unwrap().is_right
 }
@@ -71,7 +69,7 @@ fn check_rounds(rounds: u64) -> Vec<(usize, usize)> {
                     (*hits, *asked) = (*hits + usize::from(guess == right), *asked + 1);
                 }
             }
-            lab.practise(Button::Next);
+            lab.go_on();
         }
         assert!(traps >= 5, "seed {seed:x} has {traps} traps");
     }
@@ -115,11 +113,11 @@ fn every_answer_is_explained_and_the_watched_run_bears_the_mark_out() {
                     "{feedback:?}"
                 );
             }
-            lab.practise(Button::Choose(question.options[number % 2]));
+            lab.guess(question.options[number % 2].try_into().unwrap());
             if question.kind.asks_for_set() {
-                lab.practise(Button::Next);
+                lab.go_on();
             }
-            lab.practise(Button::Watch);
+            lab.show_solution();
             assert_eq!(lab.playing(), round(&lab).view().can_watch);
             let mut seen = false;
             for _ in 0..1_500 {
@@ -162,7 +160,7 @@ fn every_answer_is_explained_and_the_watched_run_bears_the_mark_out() {
                 !lab.playing() && seen == question.delivery.is_some(),
                 "{seed}/{number}"
             );
-            lab.practise(Button::Next);
+            lab.go_on();
         }
     }
     assert!(!appends.contains(&0), "{appends:?}");
@@ -175,22 +173,25 @@ fn reload_keeps_the_round_at_every_step() {
         let view = round(&lab).view();
         if view.feedback.is_none() {
             let right = round(&lab).question.right;
-            lab.practise(Button::Choose(if view.kind == Kind::Vote {
-                right
+            lab.guess(if view.kind == Kind::Vote {
+                right.try_into().unwrap()
             } else {
                 view.options[0].value
-            }));
+            });
         }
         if view.feedback.is_some() || view.kind.asks_for_set() {
-            lab.practise(Button::Next);
+            lab.go_on();
         }
-        let reloaded = lab_with(&lab.modes().lesson_address().unwrap(), &round(&lab).progress());
+        let Some(Progress::ForReload(progress)) = lab.progress() else {
+            panic!("nothing is stored");
+        };
+        let reloaded = lab_with(&lab.address().unwrap(), &progress);
         assert_eq!(round(&reloaded).view(), round(&lab).view());
         assert_eq!(reloaded.cluster().fingerprint(), lab.cluster().fingerprint());
     }
     let kinds = round(&lab).view().missed;
-    lab.begin_practice(Plan { seed: 1, kinds }, "no/progress/at all");
-    let plan = Plan::from_address(&lab.modes().lesson_address().unwrap()).unwrap();
+    lab.change(|parts, modes| open(parts, modes, Plan { seed: 1, kinds }, "no/progress/at all"));
+    let plan = Plan::from_address(&lab.address().unwrap()).unwrap();
     assert!(![Kinds::NONE, Kinds::ALL].contains(&kinds) && plan.kinds == kinds);
     assert!((0..Plan::QUESTIONS).all(|number| kinds.with(plan.kind(number)) == kinds));
 }
@@ -202,9 +203,9 @@ fn question_stays_as_it_is_until_it_is_answered() {
     assert!(!lab.act(Action::Stop { node: NodeId(1) }));
     lab.play(true);
     lab.frame(100_000);
-    for button in [Button::Watch, Button::Next, Button::Choose(9)] {
-        lab.practise(button);
-    }
+    lab.show_solution();
+    lab.go_on();
+    lab.guess(9);
     assert_eq!(
         (round(&lab).view(), lab.cluster().fingerprint(), lab.playing()),
         (view, fingerprint, false)

@@ -1,6 +1,7 @@
 //! Collects what the page knows about a running cluster: the recorded inputs (tapes) that its nodes send, and
 //! the periods in which a node did not answer.
 
+use crate::modes::drawing::AbsenceReason;
 use raft_sim::{Instant, Micros, NodeId, Run, Settings, Tapes};
 use raft_tape::{Chunk, Contact, Feed, FeedRequest, Place, TapeError};
 use std::collections::BTreeMap;
@@ -40,14 +41,6 @@ struct Absence {
     to: Option<Instant>,
     /// `true` if the node sent its tape of this period afterwards.
     is_recorded: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AbsenceReason {
-    /// The node does not answer.
-    Silent,
-    /// The node's tape does not cover this time.
-    NoTape,
 }
 
 impl Reports {

@@ -2,10 +2,11 @@
 
 use super::*;
 use crate::Lab;
-use crate::actions::rules::rewrite;
+use crate::actions::rules::{edits_to_test, rewrite, set_switch};
 use crate::playback::clock::Speed;
 use crate::story::rules::prepared::PREPARED_EDITS;
 use raft_sim::edits::{EditSearch, Expression, RuleName};
+use raft_sim::mutants::Mutant;
 use raft_sim::{NodeId, Settings};
 
 const FRAME_MICROS: u64 = 50_000;
@@ -109,4 +110,37 @@ fn run_of_each_prepared_edit_ends_with_its_verdict_within_two_minutes() {
             "{seconds} {stops:?}"
         );
     }
+}
+
+#[test]
+fn edit_turns_every_switch_on_again() {
+    for switch in Mutant::ALL {
+        let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
+        set_switch(&mut lab, switch, false);
+        assert_eq!(Deviations::of(lab.cluster()).switches, [switch]);
+        rewrite(&mut lab, &longest_log());
+        let Deviations { switches, edits } = Deviations::of(lab.cluster());
+        assert_eq!(
+            (switches, edits),
+            (vec![], vec![longest_log()]),
+            "{}",
+            switch.name
+        );
+    }
+}
+
+/// Links of earlier versions can have both.
+#[test]
+fn edit_is_not_blamed_or_tested_while_a_switch_of_the_host_is_off() {
+    let mut finding = found(&longest_log(), EditSearch::EVENTS).unwrap();
+    let switch = Mutant::named("snapshot_has_sessions").unwrap();
+    switch.switch_off(&mut finding.recording.settings);
+    assert!(Finding::of(&finding.recording).is_some());
+    let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
+    lab.open(&finding.recording).unwrap();
+    lab.advance_to(finding.at);
+    assert_eq!(lab.modes().rewritten.finding(lab.history()), None);
+    assert_eq!(edits_to_test(&mut lab), [longest_log()]);
+    let Deviations { switches, edits } = Deviations::of(lab.cluster());
+    assert_eq!((switches, edits), (vec![], vec![longest_log()]));
 }

@@ -1,0 +1,33 @@
+//! What a mode adds to the picture of the cluster, or takes from it.
+
+use crate::modes::proof::Answers;
+use raft_sim::{LogId, MessageId, Micros, NodeId};
+
+/// The default is the cluster as it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Drawing {
+    pub answers: Answers,
+    /// The entry whose loss is being shown.
+    pub followed: Option<LogId>,
+    pub messages: Messages,
+    /// The mark of a violation would give an answer away.
+    pub hides_violations: bool,
+    /// The real nodes whose state is not known, and for how long.
+    pub absent: Vec<(NodeId, AbsenceReason, Micros)>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Messages {
+    #[default]
+    All,
+    /// At most this one, in the middle of its link. Recent events leave no traces either.
+    Only(Option<MessageId>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AbsenceReason {
+    /// The node does not answer.
+    Silent,
+    /// The node's tape does not cover this time.
+    NoTape,
+}

@@ -1,0 +1,55 @@
+//! The list of the lessons' features. The shell asks it for the panel below the stage, and for their addresses.
+
+use crate::features::challenges::controls as challenge;
+use crate::features::page::Page;
+use crate::features::practice;
+use crate::features::present::state as present;
+use crate::features::request::Reply;
+use crate::features::runs::Runs;
+use crate::features::tour::announcement::announcement;
+use crate::features::tour::state::Tour;
+use raft_lab::modes::practice::RoundView;
+use raft_lab::story::caption::Caption;
+use raft_lab::{Lab, LessonPosition};
+use yew::Html;
+
+/// What the panel of the open lesson shows. The page is rendered again when this changes.
+#[derive(Clone, Debug, PartialEq)]
+pub enum LessonPanel {
+    /// Also that of a card.
+    Chapter(LessonPosition),
+    Challenge(LessonPosition),
+    Practice(RoundView),
+}
+
+impl LessonPanel {
+    pub fn of(lab: &Lab) -> Option<Self> {
+        let modes = lab.modes();
+        Some(match (modes.practice(), modes.challenge()) {
+            (Some(round), _) => Self::Practice(round.view()),
+            (_, Some(_)) => Self::Challenge(lab.lesson_position()?),
+            _ => Self::Chapter(lab.lesson_position()?),
+        })
+    }
+
+    pub fn view(&self, page: &Page, caption: &Caption, tour: &Tour) -> Option<Html> {
+        match self {
+            Self::Chapter(at) => tour.view(page, at, present::leave_button),
+            Self::Challenge(at) => challenge::view(page, at, &tour.onpress()),
+            Self::Practice(round) => Some(practice::view::view(page, round, caption, &tour.onpress())),
+        }
+    }
+
+    /// Returns what a screen reader says about the panel.
+    pub fn announcement(&self, lab: &Lab) -> Option<String> {
+        match self {
+            Self::Chapter(at) => Some(announcement(lab.modes().chapter()?, at)),
+            Self::Challenge(_) | Self::Practice(_) => None,
+        }
+    }
+}
+
+/// Opens the address of a lesson that has no file. Returns `None` for any other address.
+pub fn route(fragment: &str, lab: &mut Lab, runs: &mut Runs) -> Option<Reply> {
+    practice::address::route(fragment, lab, runs)
+}
