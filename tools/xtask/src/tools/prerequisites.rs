@@ -91,15 +91,17 @@ impl Prerequisite {
     fn description(self) -> String {
         match self {
             Program(program, ..) => format!("`{program}`"),
-            Browser => "Chromium or Google Chrome, with its driver. A snap cannot be tested with. \
-                        RAFTARIUM_BROWSER can name a browser that is not on PATH"
+            Browser => "Chromium with chromedriver, or Google Chrome. The tests cannot use a snap. RAFTARIUM_BROWSER \
+                        can name a browser that is not on PATH"
                 .to_owned(),
             Node => {
-                format!("Node.js {NODE_VERSION_MIN} or later with npm, first on PATH (https://nodejs.org)")
+                let found = version_of("node").and_then(|version| version.first().copied());
+                let found = found.map_or_else(String::new, |major| format!(" The first on PATH is version {major}."));
+                format!("Node.js {NODE_VERSION_MIN} or later, with npm.{found} See https://nodejs.org")
             }
             Target(target) => format!(
-                "Rust's target {target}. The rustc that is first on PATH lacks it, and is not rustup's \
-                 (https://rustup.rs)"
+                "Rust's target {target}. Only rustup (https://rustup.rs) can add it, and the first rustc on PATH is \
+                 not from rustup"
             ),
             Component(_, name) => format!("Rust's {name}"),
             Python => "Python 3 with its module `venv`".to_owned(),
@@ -114,7 +116,8 @@ impl Prerequisite {
                 command(r#"export PATH="$(dirname "$(rustup which rustc)"):$PATH""#)
             }
             (Component(_, name), _) => Remedy::Command(format!("rustup component add {name}")),
-            (Target(_), _) | (_, System::Other) => Remedy::Unknown,
+            (Target(_), _) => command(r#"curl -fsSL https://sh.rustup.rs | sh && . "$HOME/.cargo/env""#),
+            (_, System::Other) => Remedy::Unknown,
 
             (Program(.., formula), System::Mac) => Remedy::Brew(formula),
             (Browser, System::Mac) => command("brew install --cask google-chrome"),
