@@ -42,11 +42,9 @@ struct Asked {
     questions: Vec<Question>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 struct ProofBranch {
     proof: Proof,
-    /// Those of the table to which it leads back. The proof itself runs the paper's Raft.
-    deviations: Deviations,
     id: BranchId,
     /// The run has more actions once the user has acted in it.
     actions: usize,
@@ -70,6 +68,31 @@ fn only_set_up(actions: &[Stamped]) -> bool {
 /// Returns `true` if the cluster in sight is the untouched table. Its rules may differ from the paper's.
 pub fn is_at_table(history: &History) -> bool {
     origin(history).is_some() && history.now() == Instant::ZERO && only_set_up(past_actions(history.run()))
+}
+
+/// Returns the deviations with which a run of a table starts. `None` if more has been done in it.
+fn deviations_of_plain_run(run: &Run) -> Option<Deviations> {
+    let mut run = only_set_up(run.actions()).then(|| run.clone())?;
+    run.seek(Instant::ZERO);
+    Some(Deviations::of(run.cluster()))
+}
+
+/// Returns how the user's Raft differs from the paper's. That of a lesson or a real cluster is not the user's.
+fn users_deviations(history: &History) -> Deviations {
+    if history.is_in_lesson() || history.cluster().is_real() {
+        return Deviations::default();
+    }
+    let (own, branches) = (Deviations::of(history.cluster()), history.branches());
+    // A proof runs the paper's Raft. It is a branch from the very start of the table that has the user's, and an action
+    // in it starts another branch.
+    let of_table = || {
+        origin(history).filter(|_| own.is_empty())?;
+        let fork_of = |id| branches.get(id)?.parent;
+        let mut forks = std::iter::successors(fork_of(branches.current()), |(parent, _)| fork_of(*parent));
+        let (table, _) = forks.find(|(_, at)| *at == Stamp::default())?;
+        deviations_of_plain_run(branches.get(table)?.run()?)
+    };
+    of_table().unwrap_or(own)
 }
 
 /// Returns `true` if the run is only a table, so that the next table can take its place.
@@ -135,10 +158,9 @@ impl Given {
         }
     }
 
-    fn untouched_proof(&self, history: &History) -> Option<&ProofBranch> {
+    fn untouched_proof(&self, history: &History) -> Option<ProofBranch> {
         let here = (history.branches().current(), history.run().actions().len());
         self.proof
-            .as_ref()
             .filter(|shown| origin(history).is_some() && (shown.id, shown.actions) == here)
     }
 
@@ -153,18 +175,9 @@ impl Given {
         shown.proof.entry(origin(history)?)
     }
 
-    /// Returns how the user's Raft differs from the paper's. That of a lesson or a real cluster is not the user's.
-    fn deviations(&self, history: &History) -> Deviations {
-        match self.untouched_proof(history) {
-            Some(shown) => shown.deviations.clone(),
-            None if history.is_in_lesson() || history.cluster().is_real() => Deviations::default(),
-            None => Deviations::of(history.cluster()),
-        }
-    }
-
     /// Returns `true` if there are answers, and the user's Raft is not the paper's, for which they hold.
     pub fn answers_ignore_deviations(&self, history: &History) -> bool {
-        self.asked(history).is_some() && !self.deviations(history).is_empty()
+        self.asked(history).is_some() && !users_deviations(history).is_empty()
     }
 
     /// Shows the table of an address, paused, with the paper's Raft. A run in which something has happened stays as a
@@ -175,7 +188,7 @@ impl Given {
 
     /// Like [`Self::open`], for a table that the user has changed. The user's Raft stays.
     pub fn edit(&mut self, parts: &mut Parts, table: &Table) {
-        self.open_with(parts, table, &self.deviations(&parts.history));
+        self.open_with(parts, table, &users_deviations(&parts.history));
     }
 
     fn open_with(&mut self, parts: &mut Parts, table: &Table, deviations: &Deviations) {
@@ -184,7 +197,7 @@ impl Given {
                 self.back_to_table(parts);
             }
             (self.asked, self.proof) = (None, None);
-            if is_draft(&parts.history) && self.deviations(&parts.history) == *deviations {
+            if is_draft(&parts.history) && users_deviations(&parts.history) == *deviations {
                 parts.history.replace(deviations.added_to(table.start()));
             }
         }
@@ -199,7 +212,7 @@ impl Given {
     /// Returns to the table of this run. An untouched proof is dropped, because a click plays it again.
     pub fn back_to_table(&self, parts: &mut Parts) {
         if let Some(table) = origin(&parts.history).cloned() {
-            self.show_plain_run(parts, &table, &self.deviations(&parts.history));
+            self.show_plain_run(parts, &table, &users_deviations(&parts.history));
         }
     }
 
@@ -208,9 +221,7 @@ impl Given {
         let history = &mut parts.history;
         history.stop_comparing();
         let is_plain = |run: &Run| {
-            only_set_up(run.actions())
-                && run.cluster().given() == Some(table)
-                && Deviations::of(run.cluster()) == *deviations
+            run.cluster().given() == Some(table) && deviations_of_plain_run(run).as_ref() == Some(deviations)
         };
         if history.is_in_lesson() || !is_plain(history.run()) {
             let plain = history
@@ -303,7 +314,7 @@ impl Mode for Given {
         );
         let mut run = Run::new(settings.clone(), seed).ok()?;
         run.act(table.action()).ok()?;
-        let run = self.deviations(&parts.history).added_to(run);
+        let run = users_deviations(&parts.history).added_to(run);
         self.edit(parts, &table);
         // The user's settings and seed stay.
         if (parts.history.cluster().settings(), parts.history.cluster().seed()) != (&settings, seed) {
@@ -339,7 +350,6 @@ impl Mode for Given {
             return;
         };
         self.back_to_table(parts);
-        let deviations = self.deviations(&parts.history);
         let (actions, end) = (run.actions().len(), run.end());
         let table = parts.history.replace(run);
         let evicted = parts.history.fork(table, Stamp::default());
@@ -348,12 +358,14 @@ impl Mode for Given {
         let id = parts.history.branches().current();
         self.proof = Some(ProofBranch {
             proof,
-            deviations,
             id,
             actions,
             end,
         });
         parts.playback.play(true);
+        if self.answers_ignore_deviations(&parts.history) {
+            parts.narration.notify(texts::IGNORES_YOUR_RULES, &[]);
+        }
     }
 
     fn drawing(&self, parts: &Parts) -> Drawing {

@@ -281,6 +281,17 @@ fn table_keeps_the_users_raft_and_says_that_its_answers_are_the_papers() {
         ask(&mut lab);
         lab.prove(Proof::Election(NodeId(3)));
         assert!(watch(&mut lab).last().unwrap().starts_with("C has won"));
+        assert_eq!(lab.notice().unwrap().text, texts::IGNORES_YOUR_RULES.now());
+        ask(&mut lab);
+
+        // The way back from a proof also survives an action, and a reload.
+        lab.prove(Proof::Election(NodeId(3)));
+        lab.advance_to(Instant(5_000));
+        assert!(lab.act(Action::Stop { node: NodeId(1) }));
+        let saved = crate::saved::SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
+        let mut run = Run::open(saved.recording().unwrap()).unwrap();
+        run.seek_event(saved.event.unwrap());
+        lab.restore(saved, run);
         ask(&mut lab);
         lab.act(Action::Restart { node: NodeId(2) });
         ask(&mut lab);

@@ -22,8 +22,8 @@ pub(crate) const ABOUT_THE_TABLE: Text = Text::new(
     "Die Antwort gilt für die Tabelle, mit heilen Verbindungen. Was du seither getan hast, bleibt als Zweig.",
 );
 pub const IGNORES_YOUR_RULES: Text = Text::new(
-    "The answers ignore the rules that you have changed. “Run from here” uses yours.",
-    "Die Antworten ignorieren deine geänderten Regeln. „Ab hier abspielen“ verwendet sie.",
+    "Answers and their runs ignore the rules that you have changed.",
+    "Antworten und ihre Läufe ignorieren deine geänderten Regeln.",
 );
 
 pub(crate) fn by_the_paper(answer: &str) -> String {
