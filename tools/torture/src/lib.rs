@@ -17,6 +17,7 @@ mod history;
 mod host;
 #[cfg(unix)]
 mod links;
+mod open_files;
 mod ports;
 #[cfg(unix)]
 mod redis;

@@ -14,8 +14,8 @@ const PORT_OFFSETS: [u16; 3] = [0, 1_000, 2_000];
 /// Returns the first of [`RESERVED_PORTS`] free ports in a row on 127.0.0.1. The ports that are 1,000 and 2,000
 /// higher are reserved, too. No other caller gets them until this process ends.
 pub fn reserve_ports() -> io::Result<u16> {
-    #[cfg(unix)]
-    raise_open_files_limit();
+    // Each reservation keeps a socket open, and some tests connect hundreds of clients.
+    crate::open_files::raise_limit();
     let listen = |port| TcpListener::bind((Ipv4Addr::LOCALHOST, port));
     let is_free = |port| listen(port).is_ok() && UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).is_ok();
     let mut blocks: Vec<u16> = blocks().collect();
@@ -33,19 +33,6 @@ pub fn reserve_ports() -> io::Result<u16> {
         }
     }
     Err(io::Error::new(ErrorKind::AddrInUse, "no block of ports is free"))
-}
-
-/// Each reservation keeps a socket open, and some tests connect hundreds of clients. macOS allows only 256 open files
-/// unless a process asks for more.
-#[cfg(unix)]
-fn raise_open_files_limit() {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    const OPEN_FILES: u64 = 8_192;
-    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    let wanted = maximum.unwrap_or(OPEN_FILES).min(OPEN_FILES);
-    let current = current.map(|current| current.max(wanted));
-    // If this fails, a test that needs more files says so.
-    let _ = setrlimit(Resource::Nofile, Rlimit { current, maximum });
 }
 
 /// Returns the first port of each block. All lie below 32768, where the ports begin that Linux chooses by itself.

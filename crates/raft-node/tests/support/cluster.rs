@@ -53,6 +53,7 @@ pub(crate) struct Cluster<M: StateMachine, D = Memory> {
 impl<M: StateMachine + Default, D: Disk> Cluster<M, D> {
     /// Returns a cluster of the nodes 1 to `count`, none of which runs yet.
     pub(crate) fn new(count: u32) -> Self {
+        super::open_files::raise_limit();
         Self {
             nodes: BTreeMap::new(),
             disks: BTreeMap::new(),

@@ -5,6 +5,8 @@
 mod cluster;
 mod counter;
 mod http;
+#[path = "../../../../tools/torture/src/open_files.rs"]
+mod open_files;
 mod redis;
 #[cfg(feature = "server")]
 mod servers;
