@@ -48,13 +48,21 @@ impl From<Output> for CommandOutput {
     }
 }
 
-/// Splits at spaces, except for those in the path of the checkout.
+/// Splits at spaces, except for those in the path of the checkout. Such a path may be in quotes, as the program prints it.
 fn words(arguments: &str) -> Vec<String> {
     let mut line = arguments.to_owned();
-    for path in [env!("CARGO_TARGET_TMPDIR"), env!("CARGO_MANIFEST_DIR")] {
+    for path in [
+        env!("CARGO_TARGET_TMPDIR"),
+        env!("CARGO_MANIFEST_DIR"),
+        env!("CARGO_BIN_EXE_raftarium"),
+    ] {
         line = line.replace(path, &path.replace(' ', "\0"));
     }
-    Vec::from_iter(line.split_whitespace().map(|word| word.replace('\0', " ")))
+    let unquoted = |word: &str| {
+        let path = word.strip_prefix("'/").and_then(|_| word[1..].strip_suffix('\''));
+        path.unwrap_or(word).replace('\0', " ")
+    };
+    Vec::from_iter(line.split_whitespace().map(unquoted))
 }
 
 /// Returns the command that runs the program with these arguments, separated by spaces.

@@ -304,7 +304,7 @@ mod clocks {
         }\n";
 
     fn restart_a_year_ahead(cluster: &mut Cluster, node: usize) {
-        let library = cluster.directory.join(format!("ahead-{node}.so"));
+        let library = format!("ahead-{node}.so");
         fs::write(cluster.directory.join("ahead.c"), YEAR_AHEAD_LIBRARY_SOURCE).unwrap();
         let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "ahead.c", "-o"]).arg(&library);
@@ -318,6 +318,8 @@ mod clocks {
         cluster.kill(node);
         let mut command = cluster.command(&format!("node --with-parent -n {node}"));
         command.stderr(fs::File::create(cluster.directory.join(format!("{node}.txt"))).unwrap());
+        // LD_PRELOAD would split a path at its spaces.
+        command.env("LD_LIBRARY_PATH", &cluster.directory);
         cluster.running[node - 1] = Some(command.env("LD_PRELOAD", library).spawn().unwrap());
     }
 

@@ -134,7 +134,7 @@ fn state_files_are_not_shared_between_exams() {
     let script = format!(
         "read -r init; id=${{init#*node_id\\\":\\\"}}; id=${{id%%\\\"*}}
         test ! -e data/state-$id.json && test -e settings && mkdir -p data && echo new > data/state-$id.json || exit 9
-        (printf '%s\\n' \"$init\"; cat) | {RAFTARIUM} maelstrom"
+        (printf '%s\\n' \"$init\"; cat) | '{RAFTARIUM}' maelstrom"
     );
     let directory = with_script("check-state", &script);
     let (work, old) = (directory.join("work"), directory.join("work/data/state-n1.json"));
