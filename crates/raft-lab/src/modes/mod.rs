@@ -139,7 +139,7 @@ pub enum OpenLesson {
     Practice(Box<Round>),
 }
 
-/// An open lesson directs its run. Without one, the [`Origin`] of the run decides.
+/// An open lesson directs its run. Without one, the origin of the run decides.
 #[derive(Debug, Default)]
 pub struct Modes {
     pub(crate) lesson: Option<OpenLesson>,
