@@ -192,9 +192,21 @@ test("node that joins appears on the page", async ({ lab, cluster, page }) => {
 });
 
 test("incident open shows the incident at once, also after a reload", async ({ lab, cluster, strip, page }) => {
-  const leader = await watch(lab, cluster);
-  const file = join(cluster.directory, "monday.incident");
-  execFileSync(PROGRAM, ["incident", "save", "-c", join(cluster.directory, "cluster/cluster.toml"), file]);
+  await watch(lab, cluster);
+  const config = join(cluster.directory, "cluster/cluster.toml");
+  const reign = () => {
+    const { leader, term } = JSON.parse(execFileSync(PROGRAM, ["members", "--json", "-c", config], { encoding: "utf8" }));
+    return { leader, term };
+  };
+  // On a busy machine, the nodes may elect another leader at any time.
+  let [leader, file, attempts] = ["", "", 0];
+  await expect(() => {
+    const before = reign();
+    expect(before.leader).not.toBeNull();
+    [leader, file] = ["ABC"[before.leader - 1]!, join(cluster.directory, `monday-${attempts++}.incident`)];
+    execFileSync(PROGRAM, ["incident", "save", "-c", config, file]);
+    expect(reign()).toEqual(before);
+  }).toPass({ timeout: 30_000 });
   // Without a search path, the program finds no browser, so it only prints the address.
   const opened = await serve(cluster.directory, ["incident", "open", file], { ...process.env, PATH: "" });
   try {
