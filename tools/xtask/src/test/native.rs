@@ -100,7 +100,7 @@ pub(super) fn clients() -> Result<()> {
 pub(super) fn ignored() -> Result<()> {
     let exceptions = NOT_IN_IGNORED_STAGE.map(|name| format!("--skip={name}"));
     let tests = workspace("--tests")?.arg("--ignored").args(exceptions);
-    run_checked(tests.env("RAFTARIUM_PYTHON", system::clients()?))
+    super::output::run_long_tests(tests.env("RAFTARIUM_PYTHON", system::clients()?))
 }
 
 /// Uses the checkout of etcd's raft in RAFTARIUM_PEERS, or else clones one.

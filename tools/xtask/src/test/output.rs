@@ -12,7 +12,9 @@ use anyhow::{Context, Result, bail, ensure};
 use crate::shell::cmd;
 
 /// `cargo test` names a test that has run for a minute, but never stops it. We do, if nothing follows for this long.
-const HANG_TIMEOUT: Duration = Duration::from_secs(20 * 60);
+const HANG_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+/// The same for tests that are ignored because of their length.
+const LONG_HANG_TIMEOUT: Duration = Duration::from_secs(40 * 60);
 const SLOW_TEST: &str = " has been running for over ";
 
 thread_local! {
@@ -44,6 +46,10 @@ pub(super) fn names_failed_test(line: &str) -> bool {
 
 pub(super) fn run_checked(command: impl Into<Command>) -> Result<()> {
     output_of(command).map(drop)
+}
+
+pub(super) fn run_long_tests(command: impl Into<Command>) -> Result<()> {
+    output_within(command.into(), LONG_HANG_TIMEOUT).map(drop)
 }
 
 /// Runs a command with its output on the terminal, and returns its lines. The error has those that explain it.
