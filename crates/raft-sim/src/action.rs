@@ -296,6 +296,10 @@ pub enum Action {
         /// The expression that decides from now on.
         text: String,
     },
+    /// Keep the client's [routine writes](crate::traffic) on one side of a split network, until the split ends. If the
+    /// leader has no majority and another side has one, a second client writes at that leader. Without a split, nothing
+    /// happens.
+    SplitClients,
 }
 
 /// The state of a node's process.

@@ -65,6 +65,8 @@ pub(crate) enum ScheduledEvent {
     RecoveryDue(EventId),
     /// The pause after a routine write ends. The field is the event of its answer.
     RoutineWrite(EventId),
+    /// The clients of a split network take their next step. The field is the event of the split, or of its end.
+    SplitStep(EventId),
 }
 
 /// Raft cluster in simulated time: nodes, disks, network and client.
@@ -251,6 +253,7 @@ impl Cluster {
             ScheduledEvent::Load(node, load) => self.loaded(node, load),
             ScheduledEvent::RecoveryDue(event) => self.recovery_due(event),
             ScheduledEvent::RoutineWrite(event) => self.send_routine_write(event),
+            ScheduledEvent::SplitStep(event) => self.take_split_step(event),
         }
     }
 

@@ -91,6 +91,7 @@ action_kinds! {
     StartFromLogs { logs: logs },
     KeepWriting { pause: pause },
     EditRule { rule: rule, text: text },
+    SplitClients,
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

@@ -114,7 +114,9 @@ impl Cluster {
             Action::StopWriting => self.stop_writing(),
             Action::StartFromLogs { logs } => self.start_from_logs(&logs, &causes),
             Action::EditRule { rule, text } => self.edit_rule(rule, &text),
+            Action::SplitClients => self.split_clients(event),
         }
+        self.notice_healed_split(event);
         Ok(event)
     }
 

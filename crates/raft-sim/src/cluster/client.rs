@@ -130,8 +130,11 @@ impl Client {
         let new_command = |submission: &Submission| {
             matches!(submission.ask, ClientRequest::Command(_)) && submission.session_serial.is_none()
         };
-        let has_room = self.session.as_ref().is_some_and(Session::has_room);
-        self.sessions && !has_room && self.submissions.get(&id).is_some_and(new_command)
+        !self.can_send_command() && self.submissions.get(&id).is_some_and(new_command)
+    }
+
+    pub(crate) fn can_send_command(&self) -> bool {
+        !self.sessions || self.session.as_ref().is_some_and(Session::has_room)
     }
 
     /// Oldest submission that waits for room in the session, if there is room.
@@ -240,6 +243,11 @@ impl Client {
     /// Counts a settled submission, and makes room for the next command in its session.
     pub(crate) fn settled(&mut self, id: SubmissionId) {
         self.settled += 1;
+        self.release_serial(id);
+    }
+
+    /// Must be called once a command will not be sent again.
+    pub(crate) fn release_serial(&mut self, id: SubmissionId) {
         let session_serial = self
             .submissions
             .get(&id)

@@ -327,6 +327,8 @@ pub enum AskReason {
     Session,
     /// The client keeps writing, and this is the first attempt of its next write.
     Routine,
+    /// A second client sends its only request: see [`SplitClients`](crate::Action::SplitClients).
+    SecondClient,
 }
 
 /// Events that caused another event, in ascending order. One or two causes, the usual case, need no

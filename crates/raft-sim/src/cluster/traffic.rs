@@ -2,6 +2,7 @@
 
 mod retries;
 mod search;
+mod split;
 
 use super::journal::{AskReason, Causes, EventKind};
 use super::{Cluster, QueueKey, ScheduledEvent};
@@ -12,6 +13,7 @@ use crate::sorted::SortedMap;
 use crate::traffic::KEY;
 use raft::{Instant, LogId, Micros, NodeId, Term, Ticket};
 use search::LeaderSearch;
+use split::Split;
 
 /// In a slow cluster, the timeout grows by at most this factor.
 const TIMEOUT_GROWTH_MAX: u64 = 10;
@@ -37,6 +39,7 @@ pub(super) struct Traffic {
     ignores_outages: bool,
     /// The `WritesStalled` event of the current outage.
     stalled: Option<EventId>,
+    split: Split,
 }
 
 #[derive(Clone, Debug)]
@@ -78,6 +81,11 @@ impl Traffic {
     }
 }
 
+fn set(key: &str, value: i64) -> ClientRequest {
+    let key = key.to_owned();
+    ClientRequest::Command(Command::Set { key, value })
+}
+
 impl Cluster {
     /// Returns `true` between [`StartWriting`](crate::Action::StartWriting) and
     /// [`StopWriting`](crate::Action::StopWriting).
@@ -105,10 +113,20 @@ impl Cluster {
             return;
         }
         traffic.served_by = None;
-        if traffic.stalled.is_none() {
-            traffic.served_at = self.now;
+        self.resume_writing(event);
+    }
+
+    /// Sends a write after a time without any, which is no outage.
+    fn resume_writing(&mut self, cause: EventId) {
+        self.traffic.split.end_rest();
+        self.restart_outage_clock();
+        self.send_routine_write(cause);
+    }
+
+    const fn restart_outage_clock(&mut self) {
+        if self.traffic.stalled.is_none() {
+            self.traffic.served_at = self.now;
         }
-        self.send_routine_write(event);
     }
 
     pub(super) fn stop_writing(&mut self) {
@@ -119,16 +137,25 @@ impl Cluster {
     }
 
     pub(super) fn send_routine_write(&mut self, cause: EventId) {
+        self.traffic.timer = None;
+        if self.traffic.split.rests() {
+            return;
+        }
         let last = self.traffic.served_by.map(|(node, _)| node);
         let node = last.or_else(|| self.leader()).unwrap_or(NodeId(1));
-        self.traffic.timer = None;
         self.traffic.value += 1;
-        let command = Command::Set {
-            key: KEY.to_owned(),
-            value: self.traffic.value,
-        };
-        let submission = self.add_submission(ClientRequest::Command(command), node);
+        let submission = self.add_submission(set(KEY, self.traffic.value), node);
         self.traffic.add(submission);
+        self.send_until_answered(submission, node, AskReason::Routine, cause);
+    }
+
+    fn send_until_answered(
+        &mut self,
+        submission: SubmissionId,
+        node: NodeId,
+        why: AskReason,
+        cause: EventId,
+    ) {
         self.traffic.pending = Some(PendingWrite {
             submission,
             since: self.now,
@@ -136,7 +163,7 @@ impl Cluster {
             is_disturbed: false,
             accepted: SortedMap::new(),
         });
-        self.send_request_in_session(submission, node, AskReason::Routine, Causes::one(cause));
+        self.send_request_in_session(submission, node, why, Causes::one(cause));
         self.retry_blocking_requests(cause);
     }
 
@@ -167,6 +194,9 @@ impl Cluster {
                     Causes::from_iter([stalled, event]),
                 );
             }
+        }
+        if self.is_routine(settled) {
+            self.give_up_second_write(event);
         }
         if let Some(pause) = self.traffic.pause {
             self.traffic.timer =

@@ -121,6 +121,10 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             say("the client", "der Client"),
             say("stops writing", "hört auf zu schreiben"),
         ),
+        Action::SplitClients => (
+            say("the client", "der Client"),
+            say("stays on one side", "bleibt auf einer Seite"),
+        ),
         Action::EditRule { rule, text } => {
             let title = super::rule_title(language, *rule);
             let says = match text == rule.paper_text() {

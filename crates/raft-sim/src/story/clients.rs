@@ -367,6 +367,10 @@ fn ask_reason(language: Language, why: AskReason, command: &str) -> &'static str
             "it sends one write after another",
             "er sendet einen Befehl nach dem anderen",
         ),
+        AskReason::SecondClient => (
+            "a second client is on this side of the split",
+            "auf dieser Seite der Trennung ist ein zweiter Client",
+        ),
         AskReason::Hint => (
             "the previous node named this one as leader",
             "der vorige Knoten hat diesen als Leader genannt",

@@ -356,3 +356,93 @@ fn outage_does_not_lengthen_the_next_timeout() {
     assert_eq!(next.node, leader);
     assert!(next.asks_again.unwrap().since(next.since) <= Micros::from_millis(250));
 }
+
+fn split_off(run: &mut Run, side: Vec<NodeId>, millis: u64) {
+    act(run, Action::Partition { groups: vec![side] }, 0);
+    act(run, Action::SplitClients, millis);
+}
+
+#[test]
+fn split_has_two_clients_and_only_the_value_of_the_large_side_survives() {
+    for seed in 0..sweep::cases(46) {
+        let mut settings = usual();
+        (settings.check_quorum, settings.client.sessions) = (false, seed % 3 > 0);
+        let (mut run, _) = writing(settings, seed);
+        for value in [8, 18] {
+            play(&mut run, mix(seed, 0) % 120);
+            let old = run.cluster().leader().unwrap();
+            split_off(&mut run, vec![old], 3_000);
+            let cluster = run.cluster();
+            let open = cluster.submissions().filter(|one| !one.state.is_settled());
+            let open = Vec::from_iter(open.map(|one| (one.id, one.node, one.attempts)));
+            assert_eq!(open, [(cluster.second_client().unwrap(), old, 1)], "seed {seed}");
+            assert_eq!(
+                cluster.submissions().last().unwrap().command.to_string(),
+                format!("set x {value}")
+            );
+            let before = confirmed(&run);
+            act(&mut run, Action::MendAll, 1_000);
+            let cluster = run.cluster();
+            for node in cluster.node_ids() {
+                assert_eq!(
+                    cluster.machine(node).unwrap().get("x"),
+                    Some(value),
+                    "seed {seed}"
+                );
+            }
+            assert!(confirmed(&run) > before && cluster.client_side().is_empty());
+            assert!(run.writes().outages().iter().all(|outage| outage.to.is_some()));
+        }
+        assert_eq!(run.cluster().violations().count(), 0);
+    }
+}
+
+#[test]
+fn client_keeps_to_its_side_of_any_split_and_writes_again_afterwards() {
+    for seed in 0..sweep::cases(120) {
+        let (mut run, _) = writing(usual(), seed);
+        for round in 0..4 {
+            let draw = |salt: u64| mix(seed, round * 10 + salt);
+            let side = Vec::from_iter(
+                run.cluster()
+                    .node_ids()
+                    .filter(|node| draw(node.0.into()) % 3 == 0),
+            );
+            if side.is_empty() {
+                continue;
+            }
+            let first = run.cluster().journal().end();
+            split_off(&mut run, side, draw(6) % 900);
+            let cluster = run.cluster();
+            for record in cluster.journal().since(first) {
+                if let EventKind::Asked { node, why, .. } = record.what {
+                    let is_beyond =
+                        !cluster.client_side().is_empty() && !cluster.client_side().contains(&node);
+                    assert!(!is_beyond || why == AskReason::SecondClient, "seed {seed}");
+                }
+            }
+            let node = NodeId(1 + u32::try_from(draw(7) % 5).unwrap());
+            match draw(8) % 4 {
+                0 => {}
+                1 => {
+                    act(&mut run, Action::Stop { node }, 50);
+                    act(&mut run, Action::Restart { node }, 50);
+                }
+                _ => act(&mut run, Action::MendAll, draw(9) % 400),
+            }
+        }
+        act(&mut run, Action::MendAll, 3_000);
+        let before = confirmed(&run);
+        play(&mut run, 500);
+        let cluster = run.cluster();
+        assert!(confirmed(&run) > before, "seed {seed}");
+        assert!(
+            cluster
+                .submissions()
+                .all(|one| one.state.is_settled() || cluster.is_routine(one.id))
+        );
+        assert_eq!(cluster.violations().count(), 0, "seed {seed}");
+        let recording = run.recording();
+        assert_eq!(recording.replay().unwrap().fingerprint(), recording.fingerprint);
+    }
+}

@@ -78,7 +78,7 @@ impl Cluster {
             Action::AddNode if self.nodes() >= Settings::NODES_MAX => {
                 Err(ActError::TooManyNodes { nodes: self.nodes() })
             }
-            Action::AddNode | Action::MendAll | Action::StopWriting => Ok(()),
+            Action::AddNode | Action::MendAll | Action::StopWriting | Action::SplitClients => Ok(()),
             Action::StartFromLogs { logs } => self.check_logs(logs),
             Action::EditRule { rule, text } => self.check_edit(*rule, text),
             Action::StartWriting { pause } | Action::KeepWriting { pause } => {

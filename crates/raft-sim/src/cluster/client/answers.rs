@@ -28,7 +28,8 @@ impl Cluster {
         let event = self.record(None, EventKind::Delivered(packet), causes);
         // With sessions, the client can safely retry until it has a result: no command is applied twice.
         let retries = self.settings.client.sessions && self.settings.client.retry_after.is_some();
-        let retries = retries || self.routine_timeout(submission).is_some();
+        let is_second = self.second_client() == Some(submission);
+        let retries = !is_second && (retries || self.routine_timeout(submission).is_some());
         let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
@@ -44,6 +45,12 @@ impl Cluster {
         }
         let is_current_attempt = tracked.is_current_attempt(*attempt);
         let (state, what) = match outcome {
+            // A second client asks only once.
+            RequestOutcome::SentAway { .. }
+            | RequestOutcome::Applied {
+                output: ApplyOutcome::Expired | ApplyOutcome::Full,
+                ..
+            } if is_second => return self.give_up(submission, event),
             RequestOutcome::Applied { entry, output } => match output {
                 ApplyOutcome::Answer(answer) => (
                     SubmissionState::Done {
@@ -134,6 +141,11 @@ impl Cluster {
         self.send_waiting_submissions(event);
     }
 
+    pub(in crate::cluster) fn give_up(&mut self, submission: SubmissionId, cause: EventId) {
+        self.settle_submission(submission, SubmissionState::Unknown { at: self.now });
+        self.record(None, EventKind::Unknown { submission }, Causes::one(cause));
+    }
+
     fn settle_submission(&mut self, submission: SubmissionId, state: SubmissionState) {
         let Some(tracked) = self.client.get_mut(submission) else {
             return;
@@ -176,14 +188,12 @@ impl Cluster {
     /// Handles an expired session. A command that was sent only once was not applied, and is sent again in a
     /// new session. If it was sent more than once, its outcome is unknown.
     fn expired(&mut self, submission: SubmissionId, attempts: u32, client: Option<ClientId>, event: EventId) {
-        let now = self.now;
         if let Some(client) = client {
             self.client.expired(client);
         }
         let event = self.record(None, EventKind::SessionExpired { submission }, Causes::one(event));
         if attempts > 1 || client.is_none() {
-            self.settle_submission(submission, SubmissionState::Unknown { at: now });
-            self.record(None, EventKind::Unknown { submission }, Causes::one(event));
+            self.give_up(submission, event);
             self.continue_writing(submission, None, event);
             self.send_waiting_submissions(event);
             return;

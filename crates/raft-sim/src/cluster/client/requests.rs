@@ -49,9 +49,11 @@ impl Cluster {
 
     /// Sends a request to a node without waiting for a session.
     pub(crate) fn ask(&mut self, submission: SubmissionId, node: NodeId, why: AskReason, causes: Causes) {
+        let node = self.node_in_reach(submission, node);
         let retry_after = self
             .routine_timeout(submission)
-            .or(self.settings.client.retry_after);
+            .or(self.settings.client.retry_after)
+            .filter(|_| why != AskReason::SecondClient);
         let is_routine = self.is_routine(submission);
         let entry = self.client.entry(submission);
         let Some(tracked) = self.client.get_mut(submission) else {

@@ -208,6 +208,7 @@ impl Cluster {
                 }
                 ScheduledEvent::ClientTimer(_)
                 | ScheduledEvent::RecoveryDue(_)
+                | ScheduledEvent::SplitStep(_)
                 | ScheduledEvent::RoutineWrite(_) => {}
             }
         }

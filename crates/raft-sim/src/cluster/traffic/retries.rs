@@ -17,7 +17,8 @@ impl Cluster {
     /// The pending routine write, if it depends on this submission. While it waits for a session, or for room in
     /// one, it depends on all of them.
     fn write_depending_on(&mut self, submission: SubmissionId) -> Option<&mut PendingWrite> {
-        let write = self.traffic.pending.as_mut()?;
+        let is_own = self.second_client() != Some(submission);
+        let write = self.traffic.pending.as_mut().filter(|_| is_own)?;
         (write.submission == submission || self.client.must_wait(write.submission)).then_some(write)
     }
 
@@ -43,7 +44,10 @@ impl Cluster {
         hint: Option<NodeId>,
         event: EventId,
     ) -> bool {
-        let now = self.now;
+        let (now, hint) = (
+            self.now,
+            hint.filter(|leader| self.traffic.split.reaches(*leader)),
+        );
         let Some(write) = self.write_depending_on(submission) else {
             return false;
         };

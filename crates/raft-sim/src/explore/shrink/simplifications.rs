@@ -182,6 +182,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::StartWriting { .. }
         | Action::KeepWriting { .. }
         | Action::StopWriting
+        | Action::SplitClients
         | Action::StartFromLogs { .. }
         | Action::EditRule { .. }
         | Action::Configure { .. } => Vec::new(),

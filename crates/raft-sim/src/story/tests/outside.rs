@@ -95,6 +95,7 @@ fn actions() -> Vec<Action> {
         Action::StartWriting { pause: Micros(2_000) },
         Action::KeepWriting { pause: Micros(2_000) },
         Action::StopWriting,
+        Action::SplitClients,
         Action::EditRule {
             rule: raft::edits::RuleName::Win,
             text: "votes > 1".into(),
@@ -193,6 +194,7 @@ pub(super) fn all() -> Vec<EventKind> {
         AskReason::NoAnswer,
         AskReason::Session,
         AskReason::Routine,
+        AskReason::SecondClient,
     ];
     all.extend(asked.map(|why| EventKind::Asked {
         submission,
