@@ -11,6 +11,7 @@ use raft_lab::story::silence::texts as lab_texts;
 use raft_lab::story::silence::{self, silent};
 use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Observed, SubmissionId, SubmissionState, SubmissionView, node_name};
+use std::cmp::Ordering;
 
 /// Maximum number of commands listed.
 const LISTED_COMMANDS_MAX: usize = 50;
@@ -28,6 +29,8 @@ pub struct Submission {
     pub mood: Mood,
     /// For an answered read, the reason why the node was allowed to answer it.
     pub how: Option<String>,
+    /// True if the client's label on the stage shows a routine write, and not this command.
+    pub is_below_write: bool,
 }
 
 /// Success or failure of a command, which determines its color.
@@ -52,12 +55,23 @@ impl Mood {
     }
 }
 
-/// The latest command that is no routine write.
+/// The latest command that is no routine write, unless the routine writes have begun since.
 pub fn last_typed(cluster: &Cluster) -> Option<Submission> {
-    let typed = cluster
-        .submissions()
-        .filter(|submission| !cluster.is_routine(submission.id));
-    typed.last().map(|submission| row(cluster, &submission))
+    let is_typed =
+        |one: &SubmissionView<'_>| !cluster.is_routine(one.id) && Some(one.id) != cluster.second_client();
+    let typed = cluster.submissions().filter(is_typed).last()?;
+    let has_routine = |side: Ordering| {
+        (cluster.submissions()).any(|one| one.id.cmp(&typed.id) == side && cluster.is_routine(one.id))
+    };
+    let mut row = row(cluster, &typed);
+    if typed.state.is_settled() && has_routine(Ordering::Greater) {
+        // The client remembers only its latest submissions, so the first of them may have had others before it.
+        let is_during_writes =
+            has_routine(Ordering::Less) || cluster.is_routine(SubmissionId(typed.id.0 - 1));
+        (row.brief, row.is_below_write) = (texts::earlier(&row.brief), true);
+        return is_during_writes.then_some(row);
+    }
+    Some(row)
 }
 
 /// The latest commands of the client, newest first. A routine write is listed only while it is the newest.
@@ -92,6 +106,7 @@ fn row(cluster: &Cluster, submission: &SubmissionView<'_>) -> Submission {
         state,
         mood,
         how: None,
+        is_below_write: false,
     }
 }
 
@@ -182,7 +197,22 @@ mod tests {
             cluster.run_until(Instant(5_000_000));
             let last = last_typed(&cluster).unwrap();
             assert_eq!((last.command.as_str(), last.mood), (command, mood));
-            assert_eq!(submissions(&cluster)[1..], [last]);
+            assert!(last.brief.starts_with("earlier"), "{}", last.brief);
+            assert_eq!(
+                Vec::from_iter(submissions(&cluster)[1..].iter().map(|one| one.id)),
+                [last.id]
+            );
         }
+    }
+
+    #[test]
+    fn answer_from_before_the_routine_writes_is_not_shown_with_them() {
+        let mut cluster = Cluster::new(Settings::plain().for_traffic(), 7).unwrap();
+        let (node, command) = (NodeId(1), "set x 5".to_owned());
+        cluster.act(Action::Submit { node, command }).unwrap();
+        cluster.run_until(Instant(1_000_000));
+        assert_eq!(last_typed(&cluster).unwrap().brief, "committed: x = 5");
+        cluster.act(START_WRITING).unwrap();
+        assert_eq!(last_typed(&cluster), None);
     }
 }

@@ -61,7 +61,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
         <form class="submit" data-form="submit" aria-label={i18n::CLIENT_TITLE.now()} {onsubmit}>
             <input ref={props.field.clone()} class="field command-field" type="text" data-field="command"
                    aria-label={i18n::COMMAND_FIELD.now()} placeholder={i18n::COMMAND_EXAMPLE.now()} autocomplete="off"
-                   autocapitalize="off" spellcheck="false" enterkeyhint="send"
+                   autocapitalize="off" autocorrect="off" spellcheck="false" enterkeyhint="send"
                    aria-invalid={props.refused.then_some("true")} />
             <button class="button strong" data-command="submit">{ texts::SEND.now() }</button>
             <div class="submit-choices">
@@ -75,7 +75,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                 </select>
             </div>
             if let Some(last) = &props.last {
-                <p class="submission" data-submission={last.id.0.to_string()} data-mood={last.mood.name()}>
+                <p class="submission" data-below-write={last.is_below_write.then_some("")} data-submission={last.id.0.to_string()} data-mood={last.mood.name()}>
                     <span class="unseen">{ &last.command }{ ": " }{ &last.state }</span>
                     <span class="submission-state" aria-hidden="true">{ &last.brief }</span>
                 </p>

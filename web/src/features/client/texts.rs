@@ -32,6 +32,10 @@ pub fn committed(answer: &str) -> String {
     say!("committed: {answer}", "committet: {answer}")
 }
 
+pub fn earlier(state: &str) -> String {
+    say!("earlier, {state}", "vorhin {state}")
+}
+
 pub fn read_by_round(node: Letter) -> String {
     say!(
         "a majority confirmed that {node} is still leader",

@@ -120,7 +120,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
     };
     html! {
         <Dialog name="palette" title={Command::Palette.label().now()} onclose={props.onclose.clone()}>
-            <input class="field wide" data-field="palette" type="text" role="combobox" autofocus=true autocomplete="off"
+            <input class="field wide" data-field="palette" type="text" role="combobox" autofocus=true autocomplete="off" autocorrect="off"
                    spellcheck="false" aria-label={texts::PALETTE_FIELD.now()} placeholder={texts::PALETTE_FIELD.now()}
                    aria-controls="palette-list" aria-expanded={if count > 0 { "true" } else { "false" }} aria-autocomplete="list"
                    aria-activedescendant={(count > 0).then(|| format!("hit-{here}"))} {oninput} {onkeydown} />
