@@ -77,7 +77,7 @@ test("the right arrow goes through the opening sentence by sentence", async ({ l
   await expect(invitation(lab)).toContainText("Stop the leader");
 });
 
-test("dots and Back go to other sentences, and one Next too many does nothing", async ({ lab, page }) => {
+test("dots and Back go to other sentences, and one quick Next too many does nothing", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
   await page.locator(".opening-dots i").nth(6).click();
@@ -87,9 +87,13 @@ test("dots and Back go to other sentences, and one Next too many does nothing", 
   const next = (await lab.command("next-sentence").boundingBox())!;
   await lab.skipToInvitation();
   const time = await page.locator("[data-clock]").first().textContent();
-  await page.mouse.click(next.x + next.width / 2, next.y + next.height / 2);
+  await page.mouse.move(next.x + next.width / 2, next.y + next.height / 2);
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
   await expect(lab.command("try-stop")).toBeEnabled();
   await expect(page.locator("[data-clock]").first()).toHaveText(time!);
+  await lab.command("next-sentence").click();
+  await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
 });
 
 test("the lab at rest has few controls in sight", async ({ lab, page }) => {
@@ -97,8 +101,8 @@ test("the lab at rest has few controls in sight", async ({ lab, page }) => {
   await lab.leader();
   await expect(page.locator("[data-caption]").getByText("Why?")).toBeVisible();
   const all = await controls(lab);
-  // Seven are those of the header.
-  expect(all.length, all.join(", ")).toBeLessThanOrEqual(7 + 18);
+  // Eight are those of the header.
+  expect(all.length, all.join(", ")).toBeLessThanOrEqual(8 + 16);
 });
 
 test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {
@@ -152,8 +156,9 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await page.keyboard.press(" ");
   await lab.faster(4);
   await expect(invitation(lab)).toContainText("Heal", { timeout: 30_000 });
+  await expect(page.locator('[data-log="A"] .row-state')).toContainText(["n=", "x=5"]);
   await lab.command("show-all").click();
-  await expect(page.locator("[data-submission]")).toContainText("committed: x = 5");
+  await expect(page.locator("[data-submission]")).toHaveCount(0);
 });
 
 test("a newcomer on a phone can tap a node and stop it", async ({ lab, page }) => {

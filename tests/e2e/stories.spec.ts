@@ -11,7 +11,7 @@ const CASES = [
 ];
 /** The milliseconds that a glance at a sentence takes. */
 const GLANCE = 1_600;
-const INVITED = "p:has([data-invitation]) + .invitations > :last-child:not([aria-disabled])";
+const INVITED = ".invitations > .strong";
 
 /** Plays until the caption changes or a button waits for the visitor. */
 async function playSentence(invited: string) {
@@ -41,9 +41,12 @@ function contradictions(): string[] {
   const client = document.querySelector(".client-command")!;
   const label = client.getClientRects().length > 0 ? /^n=(\d+)/.exec(client.textContent!) : null;
   const latest = Math.max(0, ...cells.map(({ text }) => Number(/^n=(\d+)/.exec(text)?.[1] ?? 0)));
-  if (latest > 0 && !/x=6/.test(caption + cells.map(({ text }) => text)) && Number(label?.[1] ?? 0) < latest) faults.push(`the client is not at n=${latest}`);
-  const line = document.querySelector<SVGPolylineElement>(".client-line")!;
-  for (const disc of document.querySelectorAll("[data-disc]")) {
+  if (latest > 0 && !/x=[638]/.test(caption + cells.map(({ text }) => text)) && Number(label?.[1] ?? 0) < latest) faults.push(`the client is not at n=${latest}`);
+  const lines = [...document.querySelectorAll<SVGPolylineElement>(".client-line")];
+  const wall = document.querySelector(".network .wall-line")?.getBoundingClientRect();
+  for (const { left, right } of lines.filter((line) => line.points.length > 0).map((line) => line.getBoundingClientRect()))
+    if (wall && wall.height > wall.width && left < wall.left && wall.right < right) faults.push("a client reaches through the wall");
+  for (const [line, disc] of lines.flatMap((line) => [...document.querySelectorAll("[data-disc]")].map((disc) => [line, disc] as const))) {
     const { x, y, width } = disc.getBoundingClientRect();
     for (let along = 0; line.points.length > 0 && along < line.getTotalLength(); along += 4) {
       const at = DOMPoint.fromPoint(line.getPointAtLength(along)).matrixTransform(line.getScreenCTM()!);
@@ -85,7 +88,7 @@ for (const [number, { width, height, language }] of CASES.entries())
     }
     expect([...found]).toEqual([]);
     expect(pressed).toEqual([..."stop cut split three".split(" ").flatMap((name) => [`try-${name}`, "try-undo"]), "try-send"]);
-    if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*two leaders.*was never committed.*Too few.*Writes resumed/);
+    if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*second client sends x=3.*x=8 is committed.*two leaders.*nobody was promised.*Too few.*Writes resumed/);
   });
 
 test("a leader that will not go is told, and one button cures it", async ({ lab, page }) => {

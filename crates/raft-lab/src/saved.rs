@@ -11,6 +11,8 @@ use std::cmp::Reverse;
 
 /// Name and version of the format.
 const FORMAT_TAG: &str = "raftarium-1";
+/// The last line, if the user has chosen pre-vote or check-quorum.
+const KEEPS_RULES: &str = "\nkeeps-rules";
 /// Maximum total length of all saved recordings, in characters.
 pub const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -35,6 +37,7 @@ pub struct SavedRun {
     pub current: usize,
     /// All branches that fit into the size limit.
     pub branches: Vec<SavedBranch>,
+    keeps_rules: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -60,7 +63,10 @@ pub(crate) fn write(
     let (current, own) = history.own_branches()?;
     let (speed, playing) = match history.is_in_lesson() {
         true => playback.before_lesson(),
-        false => (playback.speed(), playback.playing()),
+        false => (
+            playback.speed(),
+            playback.playing() || playback.waits_for_reader(),
+        ),
     };
     let stored = history.branches().stored();
     let mut branches: Vec<&Branch> = stored.filter(|branch| own.contains(&branch.id)).collect();
@@ -99,6 +105,9 @@ pub(crate) fn write(
         let name = branch.custom_name.as_deref().unwrap_or_default();
         text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
     }
+    if history.keeps_rules {
+        text += KEEPS_RULES;
+    }
     Some(text)
 }
 
@@ -126,12 +135,14 @@ impl SavedRun {
             restored.push((branch.kind, branch.custom_name, parent, run));
         }
         parts.history.replace_all(run, Branches::restore(restored));
+        parts.history.keeps_rules = self.keeps_rules;
         parts.playback.play(self.playing);
         parts.playback.set_speed(self.speed);
     }
 
     pub fn read(text: &str) -> Option<Self> {
-        let mut lines = text.lines();
+        let without_mark = text.strip_suffix(KEEPS_RULES);
+        let mut lines = without_mark.unwrap_or(text).lines();
         let mut head = lines.next()?.splitn(8, ' ');
         if text.len() > 2 * SAVED_CHARS_MAX || head.next()? != FORMAT_TAG {
             return None;
@@ -160,6 +171,7 @@ impl SavedRun {
             speed,
             current,
             branches,
+            keeps_rules: without_mark.is_some(),
         })
     }
 

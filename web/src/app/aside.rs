@@ -17,7 +17,6 @@ use crate::features::legend::view::Legend;
 use crate::features::metrics::texts as metrics_texts;
 use crate::features::metrics::view::metrics;
 use crate::features::request::Request;
-use crate::features::scenes::texts::MORE;
 use crate::features::settings::state as settings;
 use crate::features::side_panel;
 use crate::features::story::view::Feed;
@@ -176,8 +175,9 @@ impl App {
                 { tab("tab-rules", Panel::Rules, Command::Rules.label().into()) }
                 if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }
-                { tab("tab-spacetime", Panel::Spacetime, if has_more { why_texts::SPACETIME } else { MORE }.into()) }
+                // The menu opens these three.
                 if has_more {
+                    { tab("tab-spacetime", Panel::Spacetime, why_texts::SPACETIME.into()) }
                     { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
                     { button("every-event", lists_all_events, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
                 }

@@ -33,8 +33,8 @@ impl App {
         }
         if command == Command::Play && facts.lost {
             self.press(Press::TryAgain)
-        } else if opening::step(command, &mut self.lab) {
-            Reply::RENDER
+        } else if let Some(reply) = opening::step(command, &mut self.lab) {
+            reply
         } else if !command.run(&mut self.lab) {
             self.page_command(command)
         } else if command.changes_run() {

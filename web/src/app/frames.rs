@@ -113,7 +113,10 @@ impl App {
 
     /// Paints the stage and the timeline's cursor, and the displayed time if `updates_clock` is set.
     pub(super) fn paint(&mut self, updates_clock: bool) {
-        let scene = Scene::of(&self.lab, self.preferences.motion);
+        let mut scene = Scene::of(&self.lab, self.preferences.motion);
+        if !self.layout.is_printing {
+            scene.emphasise(&self.shown.caption.about, &self.lab);
+        }
         self.stage
             .set_reduced_motion(self.preferences.motion == Motion::Stepped);
         self.stage.look(if self.layout.is_printing {

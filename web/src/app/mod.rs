@@ -213,6 +213,7 @@ impl Component for App {
         let section = self.section();
         let reply = self.handle(msg);
         let render = self.apply(reply);
+        opening::follow(&mut self.lab);
         // The settings were those of another run.
         if self.section() != section && self.layout.shows(Panel::Settings) {
             self.layout.close_panel();
@@ -308,7 +309,7 @@ impl App {
 
     /// Returns `true` while the introduction hides most controls.
     fn is_newcomer(&self) -> bool {
-        opening::is_newcomer(&self.lab) && self.is_interactive() && self.section() == Section::Lab
+        self.lab.is_in_opening() && self.is_interactive() && self.section() != Section::Gallery
     }
 
     const fn visibility(&self) -> Visibility {

@@ -60,7 +60,10 @@ impl App {
             given::leave(&mut self.lab);
         }
         address::without_history_entry(|| match fragment.as_str() {
-            "" => self.go_home(),
+            "" => {
+                opening::end(&mut self.lab);
+                self.go_home();
+            }
             link if link.contains("run=") => {
                 self.go_home();
                 if !self.runs.has_linked_run(link, &mut self.lab) {
@@ -81,7 +84,10 @@ impl App {
         if fragment.is_empty() {
             return;
         }
-        let reply = if fragment.starts_with("lesson=") {
+        let reply = if fragment == opening::ADDRESS {
+            self.runs.show_opening(&mut self.lab);
+            Request::RevealStage.into()
+        } else if fragment.starts_with("lesson=") {
             match LessonLink::from_fragment(fragment) {
                 Ok(link) => Request::OpenLesson(link).into(),
                 Err(error) => {

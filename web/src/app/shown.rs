@@ -12,7 +12,7 @@ use crate::features::layout::Panel;
 use crate::features::lessons::LessonPanel;
 use crate::features::live::view::LiveView;
 use crate::features::metrics::content::{MetricsView, metrics_of};
-use crate::features::opening::{self, Invitations};
+use crate::features::opening::Invitations;
 use crate::features::spacetime::view::PickedView;
 use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
@@ -41,6 +41,8 @@ pub(crate) struct ViewState {
     pub(crate) facts: Facts,
     pub(crate) notice: Option<Notice>,
     pub(crate) invitations: Invitations,
+    /// `true` if a sentence of the opening waits for its reader.
+    is_waiting: bool,
     /// Length of the clip that is being recorded, in seconds.
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
@@ -145,7 +147,8 @@ impl App {
                 ..self.lab.facts()
             },
             notice: self.lab.notice().cloned(),
-            invitations: opening::invitations(&self.lab),
+            invitations: self.lab.invitations(),
+            is_waiting: self.lab.playback().waits_for_reader() && !self.lab.playing(),
             clip: self
                 .sharing
                 .export

@@ -37,7 +37,7 @@ impl App {
 
     /// Handles the messages that the user causes.
     fn handle_user(&mut self, msg: Msg) -> Reply {
-        if matches!(msg, Msg::Tour(tour::Msg::Press(_)) | Msg::Branches(_)) {
+        if matches!(msg, Msg::Branches(_)) {
             opening::end(&mut self.lab);
         }
         let newcomer = self.is_newcomer();
@@ -165,13 +165,12 @@ impl App {
                 return Reply::from(Request::CloseOverlay).and(Request::RunChanged);
             }
             Request::RunChanged => {
-                opening::after_action(lab);
                 runs.unlink(lab);
                 gallery::forget_card(lab, layout.overlay.as_ref());
                 runs.autosave.changed(lab);
             }
             Request::ShowAll => opening::end(lab),
-            Request::Sentence(number) => opening::go_to_sentence(number, lab),
+            Request::Sentence(number) => lab.go_to_sentence(number),
             Request::Play(play) => lab.play(play),
             Request::SeekEvent(event) => {
                 lab.seek_event(event);

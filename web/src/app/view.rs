@@ -81,12 +81,13 @@ impl App {
                 if !self.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.layout.compact} menu={self.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
-                        section={self.section()} onpress={self.lessons.tour.onpress()}
+                        section={Some(self.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
+                        hides_share={page.newcomer && opening::is_before_first_fault(&self.shown.invitations)} onpress={self.lessons.tour.onpress()}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
                 <main class="main">
-                    if page.newcomer { { opening::head(page, self.notice_view(ctx)) } }
+                    if page.newcomer { { opening::head(page, &self.shown.invitations, self.notice_view(ctx)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
                         { opening::footer(page, &self.shown.caption, &self.shown.invitations, &self.lessons.tour.onpress().reform(|()| Press::Tour)) }

@@ -161,7 +161,7 @@ impl BoardSvg {
             tick,
         );
         let is_same_question = (&scene.answers, scene.followed) == (&self.table.answers, self.table.followed);
-        if cluster.given() != self.given.as_ref() || !is_same_question {
+        if cluster.given() != self.given.as_ref() || !is_same_question || scene.about != self.table.about {
             self.given = cluster.given().cloned();
             self.forget();
         }

@@ -2,9 +2,10 @@
 //! the node that has it.
 
 use crate::i18n;
-use crate::stage::layout::Layout;
+use crate::stage::layout::{ClientPlace, Layout};
 use crate::stage::scene::{ClientMark, ClientState};
 use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
+use crate::stage::texts;
 use crate::ui::geometry::Point;
 use raft_lab::format::shortened;
 use web_sys::Element;
@@ -15,6 +16,7 @@ const CHARS_MAX: usize = 13;
 const COMMAND_CHARS_MIN: usize = 6;
 
 pub(crate) struct ClientSvg {
+    is_second: bool,
     group: Element,
     line: Element,
     /// The centre of the node at which the line ends, and where it bends on its way.
@@ -29,27 +31,46 @@ pub(crate) struct ClientSvg {
 }
 
 impl ClientSvg {
-    pub(crate) fn new(lines: &Element, layer: &Element, labels: &Element) -> Self {
+    /// A second client takes no commands, so it is only a picture.
+    pub(crate) fn new(lines: &Element, layer: &Element, labels: &Element, is_second: bool) -> Self {
         let group = add(layer, "g", "client");
-        set(&group, "data-client", "");
-        set(&group, "role", "button");
-        set(&group, "tabindex", "0");
+        if is_second {
+            set(&group, "data-second-client", "");
+            set(&group, "role", "img");
+        } else {
+            set(&group, "data-client", "");
+            set(&group, "role", "button");
+            set(&group, "tabindex", "0");
+        }
         let body = add(&group, "rect", "client-body");
         let sign = add(&group, "path", "client-sign");
         let name = add(&group, "text", "client-name");
-        name.set_text_content(Some(&i18n::CLIENT));
+        name.set_text_content(Some(&if is_second {
+            texts::SECOND_CLIENT
+        } else {
+            i18n::CLIENT
+        }));
         let label_group = add(labels, "g", "label");
+        let command = add(&label_group, "text", "fact client-command");
+        set_flag(&command, "data-second", is_second);
         Self {
+            is_second,
             group,
             line: add(lines, "polyline", "client-line"),
             line_end: LastDrawn::nothing(),
             body,
             sign,
             name,
-            command: add(&label_group, "text", "fact client-command"),
+            command,
             label_group,
             mark: LastDrawn::nothing(),
             selected: LastDrawn::nothing(),
+        }
+    }
+
+    pub(crate) fn remove(&self) {
+        for element in [&self.group, &self.line, &self.label_group] {
+            element.remove();
         }
     }
 
@@ -62,9 +83,9 @@ impl ClientSvg {
 
     pub(crate) fn place(&mut self, layout: &Layout) {
         self.line_end.forget();
-        let (body, font) = (layout.client_body(), layout.font);
+        let (ClientPlace { body, label, .. }, font) = (layout.client_place(self.is_second), layout.font);
         set_rect(&self.body, body, body.height() / 2.0);
-        let (middle, label) = (body.centre().y, layout.client.label);
+        let middle = body.centre().y;
         move_to(
             &self.sign,
             Point::new(body.right - font * 1.15, middle),
@@ -85,20 +106,14 @@ impl ClientSvg {
     }
 
     pub(crate) fn paint(&mut self, mark: &ClientMark, selected: bool, layout: &Layout) {
-        let port = layout.client_port();
+        let ClientPlace { corner, port, .. } = layout.client_place(self.is_second);
         let end = mark.node.and_then(|node| {
             let centre = layout.position(node)?.centre;
-            Some((centre, layout.client_bend(centre).unwrap_or(port)))
+            Some((centre, layout.client_bend(port, centre).unwrap_or(port)))
         });
         if self.line_end.changes_to(end) {
-            let points = end.map(|(end, bend)| {
-                [
-                    layout.client_corner(),
-                    port,
-                    bend,
-                    end.step_towards(bend, layout.rim + 2.0),
-                ]
-            });
+            let points =
+                end.map(|(end, bend)| [corner, port, bend, end.step_towards(bend, layout.rim + 2.0)]);
             let mut text = String::new();
             for number in points.into_iter().flatten().flat_map(|point| [point.x, point.y]) {
                 push_number(&mut text, number);
@@ -106,7 +121,7 @@ impl ClientSvg {
             }
             set(&self.line, "points", &text);
         }
-        if self.selected.changes_to(selected) {
+        if !self.is_second && self.selected.changes_to(selected) {
             set_flag(&self.group, "data-selected", selected);
             set(
                 &self.group,
@@ -126,11 +141,11 @@ impl ClientSvg {
         };
         set(&self.group, "data-state", state);
         set(&self.sign, "d", sign);
-        set(
-            &self.group,
-            "aria-label",
-            &i18n::client_label(&mark.command, mark.open),
-        );
+        let name = match self.is_second {
+            true => texts::second_client_label(&mark.command, mark.state),
+            false => i18n::client_label(&mark.command, mark.open),
+        };
+        set(&self.group, "aria-label", &name);
         let wait = (mark.wait.as_ref()).map_or_else(String::new, |wait| format!(" \u{b7} {wait}"));
         let room = CHARS_MAX
             .saturating_sub(wait.chars().count())
@@ -138,5 +153,6 @@ impl ClientSvg {
         let label_text = shortened(mark.answer.as_ref().unwrap_or(&mark.short), room) + &wait;
         self.command.set_text_content(Some(&label_text));
         set_flag(&self.command, "data-routine", mark.is_routine);
+        set(&self.command, "data-state", state);
     }
 }

@@ -13,6 +13,7 @@ mod wall;
 
 use crate::ui::geometry::{Point, Rect, Size};
 pub use areas::{Areas, Frame};
+pub use corner::ClientPlace;
 use corner::{Clearance, Corner};
 pub use island::{Island, Walls};
 pub(crate) use plan::crown_scale;
@@ -71,6 +72,7 @@ pub struct Layout {
     /// The area of the switch "keep writing", if the page shows it.
     pub switch: Option<Rect>,
     port: Option<Point>,
+    pub second_client: Option<ClientPlace>,
     /// The groups of a split network; empty if the network is not split.
     pub islands: Vec<Island>,
 }
@@ -230,7 +232,9 @@ impl Layout {
 
     fn of(plan: Plan, size: Size, areas: Areas, groups: &[Vec<usize>], clearance: Clearance) -> Self {
         let mut corner = Corner::new(plan, areas);
-        let area = corner.rest_of(areas.network, clearance);
+        let mut area = corner.rest_of(areas.network, clearance);
+        let second_client =
+            (areas.has_second_client).then(|| corner.second_client(plan, &mut area, !groups.is_empty()));
         if !groups.is_empty() {
             corner.keep_label_in_row(plan.font(), areas.network);
         }
@@ -262,24 +266,25 @@ impl Layout {
             form: corner.form,
             switch: corner.switch,
             port: corner.port,
+            second_client,
             islands,
         }
     }
 
-    /// Where the client's line begins.
-    pub fn client_corner(&self) -> Point {
+    /// The place of the first client, or of the second if it is shown.
+    pub fn client_place(&self, is_second: bool) -> ClientPlace {
         let body = self.client_body();
-        Point::new(body.right - GAP / 2.0, body.bottom - GAP)
+        let corner = Point::new(body.right - GAP / 2.0, body.bottom - GAP);
+        self.second_client.filter(|_| is_second).unwrap_or(ClientPlace {
+            body,
+            label: self.client.label,
+            corner,
+            port: self.port.unwrap_or(corner),
+        })
     }
 
-    /// Where the client's messages begin: clear of its controls, which would hide them.
-    pub fn client_port(&self) -> Point {
-        self.port.unwrap_or_else(|| self.client_corner())
-    }
-
-    /// Where the client's line to the node at `end` bends, if a straight one would run through another node.
-    pub fn client_bend(&self, end: Point) -> Option<Point> {
-        let port = self.client_port();
+    /// Where a client's line from `port` to the node at `end` bends, if a straight one would run through another node.
+    pub fn client_bend(&self, port: Point, end: Point) -> Option<Point> {
         let others = || (self.nodes.iter().map(|node| node.centre)).filter(|centre| *centre != end);
         let blocker =
             |from, to| others().find(|centre| centre.distance(centre.nearest_on(from, to)) < self.rim + 2.0);
@@ -369,6 +374,7 @@ impl Layout {
             Some(self.client.label),
             self.form.map(|form| form.grown(2.0 * GAP)),
             self.switch,
+            self.second_client.map(|second| second.body.and(second.label)),
         ];
         let around = |position: &Position| [position.label, self.crown(position)];
         let has_area = |rect: &Rect| rect.width() > 0.0 && rect.height() > 0.0;

@@ -19,7 +19,7 @@ pub(crate) struct LinkSvg {
     arrow: Element,
     cut: LastDrawn<Cut>,
     selected: LastDrawn<bool>,
-    usage: LastDrawn<(bool, bool)>,
+    usage: LastDrawn<[bool; 3]>,
     span: (Point, Point),
 }
 
@@ -60,9 +60,10 @@ impl LinkSvg {
     }
 
     /// A link is `active` if a leader or a candidate uses it. If its nodes are on different islands (`apart`), a
-    /// wall is drawn instead.
-    pub(crate) fn set_usage(&mut self, active: bool, apart: bool) {
-        if self.usage.changes_to((active, apart)) {
+    /// wall is drawn instead. It is `offered` if the caption suggests cutting it.
+    pub(crate) fn set_usage(&mut self, active: bool, apart: bool, offered: bool) {
+        if self.usage.changes_to([active, apart, offered]) {
+            set_flag(&self.group, "data-offered", offered);
             set_flag(&self.group, "data-active", active);
             set_flag(&self.group, "data-apart", apart);
         }

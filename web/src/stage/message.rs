@@ -133,7 +133,7 @@ impl Messages {
             let Some(at) = position(mark, payload, layout) else {
                 continue;
             };
-            let is_dimmed = !focus.includes_message(mark.name, mark.kind);
+            let is_dimmed = !focus.includes_message(mark.name, mark.kind) || scene.recedes(mark);
             if selected == Some(mark.name) {
                 haloed = true;
                 move_to(&self.halo, at, &mut self.text);
@@ -472,8 +472,11 @@ fn on_client_line(mark: &MessageMark, at: Point, layout: &Layout) -> Option<Poin
     else {
         return None;
     };
-    let (port, end) = (layout.client_port(), layout.position(node)?.centre);
-    let bend = layout.client_bend(end)?;
+    let (port, end) = (
+        layout.client_place(mark.is_of_second_client).port,
+        layout.position(node)?.centre,
+    );
+    let bend = layout.client_bend(port, end)?;
     let foot = bend.nearest_on(port, end);
     let from = if port.distance(at) < port.distance(foot) {
         port
@@ -486,7 +489,7 @@ fn on_client_line(mark: &MessageMark, at: Point, layout: &Layout) -> Option<Poin
 /// The line along which a message moves.
 fn way(mark: &MessageMark, layout: &Layout) -> Option<[Point; 2]> {
     let end = |endpoint: Endpoint| match endpoint {
-        Endpoint::Client => Some((layout.client_port(), 0.0)),
+        Endpoint::Client => Some((layout.client_place(mark.is_of_second_client).port, 0.0)),
         Endpoint::Node(node) => Some((layout.position(node)?.centre, layout.rim + 1.0)),
     };
     let ((from, from_radius), (to, to_radius)) = (end(mark.name.from)?, end(mark.name.to)?);
@@ -588,6 +591,7 @@ mod tests {
             entries: 0,
             kind: PacketKind::Raft(MessageKind::AppendEntries),
             hue: 1,
+            is_of_second_client: false,
         }
     }
 

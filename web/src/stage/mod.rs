@@ -65,6 +65,9 @@ pub struct Stage {
     links: BTreeMap<(NodeId, NodeId), LinkSvg>,
     messages: Messages,
     client: ClientSvg,
+    second_client: Option<ClientSvg>,
+    /// A node next to each client of a split network, as an index from 0.
+    client_sides: [Option<usize>; 2],
     wall: WallSvg,
     quorums: QuorumSvg,
     loops: LoopSvg,
@@ -101,6 +104,7 @@ struct LayoutTransition {
 
 /// SVG layers, from bottom to top.
 struct Layers {
+    lines: Element,
     links: Element,
     nodes: Element,
     labels: Element,
@@ -126,7 +130,8 @@ impl Stage {
         ]
         .map(|class| add(&network, "g", class));
         set(&labels, "aria-hidden", "true");
-        let client = ClientSvg::new(&loops, &nodes, &labels);
+        let client = ClientSvg::new(&loops, &nodes, &labels, false);
+        let lines = loops.clone();
         let quorums = QuorumSvg::new(&quorums, &labels);
         let loops = LoopSvg::new(&loops, &labels);
         let islands = IslandSvg::new(&walls, &labels);
@@ -135,11 +140,18 @@ impl Stage {
             board: BoardSvg::new(&svg),
             network,
             svg,
-            layers: Layers { links, nodes, labels },
+            layers: Layers {
+                lines,
+                links,
+                nodes,
+                labels,
+            },
             nodes: BTreeMap::new(),
             links: BTreeMap::new(),
             messages: Messages::new(messages),
             client,
+            second_client: None,
+            client_sides: [None; 2],
             wall,
             quorums,
             loops,
@@ -254,17 +266,21 @@ impl Stage {
         );
         self.apply_camera();
         self.place();
-        self.client.place(&self.layout);
+        for client in std::iter::once(&mut self.client).chain(&mut self.second_client) {
+            client.place(&self.layout);
+        }
         self.wall.forget();
     }
 
     /// Computes the layout for `count` nodes. The groups of a split network are in the order of their mean
-    /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom.
+    /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom. But the island
+    /// of each client is next to it.
     fn compute_layout(&self, count: usize, size: Size) -> Layout {
         let mut areas = Areas::new(count, size, self.insets, self.page_frame);
         if self.focus.hides(Sign::Logs) {
             areas = areas.without_board(size);
         }
+        areas.has_second_client = self.second_client.is_some();
         let ring = Layout::new(count, size, areas, &[]);
         if self.split.is_empty() {
             return ring;
@@ -282,7 +298,12 @@ impl Stage {
             if wide { at.x } else { at.y }
         };
         // The bits of positive numbers have their order.
-        raft_sim::sort_few(&mut groups, |group| along(group).max(0.0).to_bits());
+        raft_sim::sort_few(&mut groups, |group| {
+            let [first, second] = self
+                .client_sides
+                .map(|node| node.is_some_and(|node| group.contains(&node)));
+            (!first, second, along(group).max(0.0).to_bits())
+        });
         Layout::new(count, size, areas, &groups)
     }
 
@@ -412,6 +433,7 @@ impl Stage {
                     ..mark.clone()
                 });
                 shapes.follow(&self.focus, cluster, mark);
+                shapes.mark_as_you(scene.you == Some(mark.id));
                 self.moment |= shapes.paint(
                     voted.as_ref().unwrap_or(mark),
                     selection == Some(Selection::Node(mark.id)),
@@ -432,6 +454,7 @@ impl Stage {
                 shapes.set_usage(
                     sends(mark.a) || sends(mark.b),
                     self.layout.is_apart(mark.a, mark.b),
+                    [Some(mark.a), Some(mark.b)].contains(&scene.about.links_of),
                 );
             }
         }
@@ -452,6 +475,9 @@ impl Stage {
         );
         self.client
             .paint(&scene.client, selection == Some(Selection::Client), &self.layout);
+        if let Some((shapes, mark)) = self.second_client.as_mut().zip(scene.second_client.as_ref()) {
+            shapes.paint(mark, false, &self.layout);
+        }
         self.paint_wall(wall);
     }
 
@@ -504,9 +530,9 @@ impl Stage {
 
     /// Creates and removes elements, so that there is exactly one for each node and each link.
     fn populate(&mut self, scene: &Scene) {
-        let split = split(scene);
+        let (split, have_clients_moved) = (split(scene), self.follow_clients(scene));
         if self.nodes.len() == scene.nodes.len() && self.links.len() == scene.links.len() {
-            if self.split != split {
+            if self.split != split || have_clients_moved {
                 self.split = split;
                 self.start_layout_transition();
             }
@@ -514,7 +540,9 @@ impl Stage {
         }
         self.split = split;
         let before = (!self.nodes.is_empty() && !self.still).then(|| self.layout.clone());
-        let Layers { links, nodes, labels } = &self.layers;
+        let Layers {
+            links, nodes, labels, ..
+        } = &self.layers;
         let is_in_scene = |node: &NodeId| scene.nodes.iter().any(|mark| mark.id == *node);
         self.nodes
             .extract_if(.., |node, _| !is_in_scene(node))
@@ -539,6 +567,21 @@ impl Stage {
             to: self.layout.clone(),
             since: browser_now(),
         });
+    }
+
+    /// Adds or removes the second client. Returns true if the layout must change.
+    fn follow_clients(&mut self, scene: &Scene) -> bool {
+        let Layers {
+            lines, nodes, labels, ..
+        } = &self.layers;
+        if scene.second_client.is_some() {
+            (self.second_client).get_or_insert_with(|| ClientSvg::new(lines, nodes, labels, true));
+        } else if let Some(shapes) = self.second_client.take() {
+            shapes.remove();
+        }
+        let second = scene.second_client.as_ref().and_then(|mark| mark.node);
+        let sides = [scene.client_side, second].map(|node| usize::try_from(node?.0).ok()?.checked_sub(1));
+        std::mem::replace(&mut self.client_sides, sides) != sides
     }
 
     /// Moves all nodes to the positions of a new layout.

@@ -40,6 +40,8 @@ pub(crate) struct NodeSvg {
     ballot: Element,
     label_group: Element,
     moment: Element,
+    /// The badge of the node whose part the user takes.
+    you: Option<Element>,
     size: LastDrawn<(u64, u64)>,
     status: LastDrawn<(Role, Running, Membership)>,
     aria_label: LastDrawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
@@ -64,7 +66,9 @@ impl NodeSvg {
         set(&group, "tabindex", "-1");
         let disc = make("circle", "disc");
         set(&disc, "data-disc", "");
+        // Below the labels, so that it covers none.
         let moment = make("circle", "moment");
+        let _ = labels.prepend_with_node_1(&moment);
         let halo = make("circle", "halo");
         let [hatch, track, timer, border, second] =
             ["hatch", "track", "timer", "border", "second-rim"].map(|class| make("circle", class));
@@ -86,8 +90,8 @@ impl NodeSvg {
         let name_text = make("text", "name");
         let votes = make("g", "votes");
         for part in [
-            &moment, &halo, &disc, &hatch, &track, &timer, &border, &second, &crown, &name_text, &votes,
-            &bars, &breaks,
+            &halo, &disc, &hatch, &track, &timer, &border, &second, &crown, &name_text, &votes, &bars,
+            &breaks,
         ] {
             append(&group, part);
         }
@@ -123,6 +127,7 @@ impl NodeSvg {
             ballot,
             label_group,
             moment,
+            you: None,
             size: LastDrawn::nothing(),
             status: LastDrawn::nothing(),
             aria_label: LastDrawn::nothing(),
@@ -159,6 +164,7 @@ impl NodeSvg {
     pub(crate) fn remove(&self) {
         self.group.remove();
         self.label_group.remove();
+        self.moment.remove();
     }
 
     /// Moves the node to `position`, and applies the sizes of the layout.
@@ -166,6 +172,7 @@ impl NodeSvg {
         let mut text = String::new();
         move_to(&self.group, position.centre, &mut text);
         self.radius = layout.radius;
+        self.mark_as_you(false);
         if self
             .size
             .changes_to((layout.radius.to_bits(), layout.rim.to_bits()))
@@ -206,6 +213,20 @@ impl NodeSvg {
             self.write_value(text.as_deref());
             self.aria_label.forget();
         }
+    }
+
+    pub(crate) fn mark_as_you(&mut self, is_you: bool) {
+        if is_you == self.you.is_some() {
+            return;
+        }
+        self.aria_label.forget();
+        if let Some(badge) = self.you.take() {
+            return badge.remove();
+        }
+        let (badge, y) = (add(&self.group, "g", "you"), self.radius * 0.9);
+        add_rect(&badge, "", Rect::new(-17.0, y - 9.0, 17.0, y + 9.0), 9.0);
+        add_text(&badge, "", Point::new(0.0, y + 3.5), 13.0, &texts::YOU);
+        self.you = Some(badge);
     }
 
     /// A value moves the name up.
@@ -251,7 +272,7 @@ impl NodeSvg {
         let is_key_event =
             before.is_some_and(|(was_leader, commit)| leads && (!was_leader || commit < mark.commit));
         if is_key_event && can_pulse {
-            self.show_pulse();
+            self.show_pulse(mark.term);
         }
         if self.status.changes_to((mark.role, mark.running, mark.membership)) {
             set(&self.group, "data-member", mark.membership.name());
@@ -383,9 +404,15 @@ impl NodeSvg {
     }
 
     /// Shows a ring that expands once, after the node was elected or committed an entry.
-    fn show_pulse(&mut self) {
+    fn show_pulse(&mut self, term: u64) {
         let ring = make("circle", "moment on");
-        set_number(&ring, "r", self.radius + 8.0);
+        let centre = self
+            .label
+            .map_or_else(Point::default, |(position, _)| position.centre);
+        for (name, value) in [("cx", centre.x), ("cy", centre.y), ("r", self.radius + 8.0)] {
+            set_number(&ring, name, value);
+        }
+        set(&ring, "data-hue", &hue(term).to_string());
         let _ = self.moment.replace_with_with_node_1(&ring);
         self.moment = ring;
     }

@@ -5,6 +5,7 @@
 //! other modules of `stage` draw the scene.
 
 mod cargo;
+mod client;
 mod islands;
 mod members;
 mod of_lab;
@@ -12,6 +13,7 @@ mod of_lab;
 pub use crate::stage::hues::hue;
 pub(crate) use cargo::request_text;
 pub use cargo::{Payload, PayloadKind};
+pub use client::{ClientMark, ClientState};
 pub use islands::IslandMark;
 pub use members::{Joint, Quorum, ReplicaCount};
 pub use of_lab::Pace;
@@ -19,18 +21,14 @@ pub(crate) use of_lab::recent_records;
 pub use raft_lab::topology::links::{Cut, LinkMark, links};
 pub use raft_lab::topology::membership::{Membership, authority};
 
-use raft_lab::format::hundredths;
 use raft_lab::modes::proof::Answers;
+use raft_lab::story::about::About;
 use raft_lab::story::lines::Repair;
 use raft_lab::topology::membership::has_been_member;
-use raft_sim::kv::Answer;
 use raft_sim::{
-    Cluster, Instant, LogId, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView,
-    Observed, PacketKind, Role, Running, SubmissionState, SubmissionView,
+    Instant, LogId, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView, Observed,
+    PacketKind, Role, Running,
 };
-
-/// With the default links, a write takes about two thirds of this.
-const WAIT_SHOWN_FROM: Micros = Micros::from_millis(150);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
@@ -40,6 +38,13 @@ pub struct Scene {
     /// Messages in flight, and those that were just lost.
     pub messages: Vec<MessageMark>,
     pub client: ClientMark,
+    pub second_client: Option<ClientMark>,
+    /// A node on the client's side of a split, if it keeps to that side.
+    pub client_side: Option<NodeId>,
+    /// What the caption is about. The rest recedes.
+    pub about: About,
+    /// The node whose part the user takes.
+    pub you: Option<NodeId>,
     /// The two sets of voters that decide together during a membership change.
     pub joint: Option<Joint>,
     /// The groups of a split network.
@@ -161,6 +166,8 @@ pub struct MessageMark {
     pub kind: PacketKind,
     /// The colour of the message's term.
     pub hue: u64,
+    /// True if it goes to or comes from a second client.
+    pub is_of_second_client: bool,
 }
 
 /// The shape that is drawn for a message, unless it shows its [`Payload`].
@@ -184,37 +191,6 @@ pub enum Shape {
     Transfer,
     /// A follower's request for a read index, or the reply: a hexagon.
     Read,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ClientMark {
-    /// The last command of the client.
-    pub command: String,
-    /// The same as the log board writes it.
-    pub short: String,
-    /// The node that has that command, and its answer if it is a read.
-    pub node: Option<NodeId>,
-    pub answer: Option<String>,
-    pub state: ClientState,
-    /// The number of commands without a final outcome.
-    pub open: usize,
-    pub is_routine: bool,
-    /// How long the client has waited, once that is longer than usual.
-    pub wait: Option<String>,
-}
-
-/// The state of the client's last command.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum ClientState {
-    /// There is no command yet.
-    #[default]
-    Idle,
-    /// The client waits for an answer.
-    Waiting,
-    /// The command was applied, or the read was answered.
-    Done,
-    /// The command will never be applied, the state machine has rejected it, or its outcome is unknown.
-    Failed,
 }
 
 impl Scene {
@@ -271,6 +247,19 @@ impl Scene {
             fade: options.fade,
             ..Self::default()
         }
+    }
+
+    /// Returns true if the caption is about other messages. One that shows an entry stays readable.
+    pub(crate) fn recedes(&self, message: &MessageMark) -> bool {
+        if message.entries > 0 {
+            return false;
+        }
+        let followers = &self.about.followers;
+        let mut ends = [message.name.from, message.name.to]
+            .into_iter()
+            .filter_map(raft_sim::Endpoint::node);
+        self.about.is_election && !matches!(message.shape, Shape::Vote | Shape::PreVote)
+            || !followers.is_empty() && !ends.any(|node| followers.contains(&node))
     }
 
     pub(crate) fn payload_of(&self, message: MessageId) -> Option<&Payload> {
@@ -391,6 +380,7 @@ impl MessageMark {
             entries: message.entries,
             kind: message.kind,
             hue: hue(message.term.0),
+            is_of_second_client: false,
         }
     }
 
@@ -433,65 +423,6 @@ impl Shape {
             MessageKind::Propose | MessageKind::ProposeReply => Self::Client,
             // Appends, their replies, and message kinds that later versions of the core may add.
             _ => Self::Append,
-        }
-    }
-}
-
-impl ClientMark {
-    /// Shows what the client waits for: a typed command, or else its latest request.
-    fn current(cluster: &Cluster) -> Self {
-        let is_typed_and_open =
-            |one: &SubmissionView<'_>| !one.state.is_settled() && !cluster.is_routine(one.id);
-        let shown = (cluster.submissions()).max_by_key(|one| {
-            (
-                is_typed_and_open(one),
-                !one.state.is_settled() && cluster.is_routine(one.id),
-            )
-        });
-        let Some(shown) = shown else {
-            return Self::default();
-        };
-        let waited = cluster.now().since(shown.since);
-        let is_late = !shown.state.is_settled() && waited >= WAIT_SHOWN_FROM && !cluster.is_real();
-        Self {
-            open: cluster
-                .submissions()
-                .filter(|one| !one.state.is_settled())
-                .count(),
-            is_routine: cluster.is_routine(shown.id),
-            wait: is_late.then(|| hundredths(waited)),
-            ..Self::of(std::iter::once(shown))
-        }
-    }
-
-    fn of<'a>(submissions: impl Iterator<Item = SubmissionView<'a>>) -> Self {
-        let (mut open, mut last) = (0, None);
-        for submission in submissions {
-            open += usize::from(!submission.state.is_settled());
-            last = Some(submission);
-        }
-        let Some(last) = last else { return Self::default() };
-        let state = match last.state {
-            SubmissionState::Done {
-                answer: Answer::Unequal { .. } | Answer::Missing { .. } | Answer::Overflow { .. },
-                ..
-            }
-            | SubmissionState::Superseded { .. }
-            | SubmissionState::Unknown { .. } => ClientState::Failed,
-            SubmissionState::Done { .. } | SubmissionState::Read { .. } => ClientState::Done,
-            _ => ClientState::Waiting,
-        };
-        Self {
-            command: last.command.to_string(),
-            short: request_text(last.command),
-            node: Some(last.node),
-            answer: match last.state {
-                SubmissionState::Read { answer, .. } => Some(crate::i18n::answered(answer)),
-                _ => None,
-            },
-            state,
-            open,
-            ..Self::default()
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Texts of the log board and of the labels in the network.
 
 use crate::i18n::Text;
+use crate::stage::scene::ClientState;
 use raft_lab::say;
 use std::fmt::Display;
 
@@ -54,7 +55,7 @@ pub const TERMS_KEY: Text = Text::new(
 /// The result of a node's election, in full and for a narrow board.
 pub fn election(can_win: bool, votes: usize) -> [String; 2] {
     let short = if can_win {
-        say!("can win: {votes}", "gewinnt: {votes}")
+        say!("can win: {votes}", "wählbar: {votes}")
     } else {
         say!("cannot: {votes}", "verliert: {votes}")
     };
@@ -239,5 +240,21 @@ pub fn vote_result(reason: &str, voter: impl Display, granted: bool) -> String {
         say!("{reason}: {voter} says yes", "{reason}: {voter} sagt Ja")
     } else {
         say!("{reason}: {voter} says no", "{reason}: {voter} sagt Nein")
+    }
+}
+
+pub const YOU: Text = Text::new("you", "du");
+pub const SECOND_CLIENT: Text = Text::new("client 2", "Client 2");
+
+pub fn second_client_label(command: &str, state: ClientState) -> String {
+    match state {
+        ClientState::Done => say!(
+            "client 2: {command} is confirmed",
+            "Client 2: {command} ist bestätigt"
+        ),
+        _ => say!(
+            "client 2: {command} is not confirmed",
+            "Client 2: {command} ist nicht bestätigt"
+        ),
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::Lab;
 use crate::conditions::START_WRITING;
+use crate::topology::islands::islands;
 use crate::topology::recipient::Recipient;
 use raft_sim::Action;
 
@@ -15,7 +16,13 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
 
 /// Starts or ends the routine writes. Returns `false` if a lesson refuses that.
 pub fn set_writing(lab: &mut Lab, on: bool) -> bool {
-    lab.cluster().is_writing() == on || lab.act(if on { START_WRITING } else { Action::StopWriting })
+    if lab.cluster().is_writing() == on {
+        return true;
+    }
+    if on && lab.run().is_at_end() && !islands(lab.run()).is_empty() {
+        lab.split_clients();
+    }
+    lab.act(if on { START_WRITING } else { Action::StopWriting })
 }
 
 pub(crate) fn toggle_writing(lab: &mut Lab) {

@@ -1,15 +1,15 @@
 //! Actions on the cluster in sight that choose their nodes themselves.
 
 use crate::Lab;
+use crate::actions::client;
 use crate::conditions::{self, rule, split};
 use crate::i18n;
 use crate::playback::clock::Speed;
-use crate::topology::islands::is_replicating;
 use raft_sim::raft::{Change, Step};
 use raft_sim::{Action, Micros, NodeId};
 
-/// A round trip with the default links and disks takes no longer.
-const COMMIT_WAIT_MAX: Micros = Micros::from_millis(65);
+/// With the default links and disks, a write takes no longer from the client to a majority.
+const COMMIT_WAIT_MAX: Micros = Micros::from_millis(85);
 
 pub(crate) fn stop_leader(lab: &mut Lab) {
     lab.act_all(lab.cluster().leader().map(|node| Action::Stop { node }));
@@ -22,15 +22,27 @@ pub(crate) fn split_network(lab: &mut Lab) {
     if !(is_paced && cluster.is_writing() && !cluster.is_real() && lab.run().is_at_end()) {
         return lab.partition(&split::first_side(cluster), None);
     }
-    // A write that is about to commit would survive the split, and leave nothing to repair.
     let limit = lab.now().plus(COMMIT_WAIT_MAX);
     lab.change(|parts, _| {
         let run = parts.history.run_mut();
-        while is_replicating(run.cluster()) && run.next_at().is_some_and(|at| at <= limit) {
+        while run.cluster().leader().is_some()
+            && split::has_write_in_flight(run.cluster())
+            && run.next_at().is_some_and(|at| at <= limit)
+        {
             run.step_event();
         }
     });
-    lab.partition(&split::quickest_side(lab.run()), None);
+    lab.partition(&split::quickest_side(lab.run(), lab.history().keeps_rules), None);
+}
+
+/// Lets the page cause and heal faults, or ends that. Their cost shows only while the client writes.
+pub(crate) fn toggle_failing(lab: &mut Lab) {
+    let is_on = !lab.modes().failing.is_on();
+    if is_on {
+        lab.go_live();
+        client::set_writing(lab, true);
+    }
+    lab.change(|_, modes| modes.failing.switch(is_on));
 }
 
 /// Starts a node, and asks the leader to make it a voter. If the leader would refuse, no node starts.

@@ -30,6 +30,8 @@ pub fn toggle(lab: &mut Lab, rule: Rule) {
             }
         }
     }
+    let is_chosen = (switched.iter()).any(|(rule, _)| matches!(rule, Rule::PreVote | Rule::CheckQuorum));
+    lab.change(|parts, _| parts.history.keeps_rules |= is_chosen);
     replay(lab, settings, &switched);
 }
 

@@ -37,6 +37,9 @@ pub struct Facts {
     pub split: bool,
     /// `true` if the client keeps writing.
     pub writing: bool,
+    /// `true` if the page keeps causing faults.
+    pub failing: bool,
+    pub in_lesson: bool,
     pub nodes: u32,
     /// `true` if there is more than one branch.
     pub branched: bool,
@@ -94,6 +97,8 @@ impl Facts {
             cut: cluster.links().any(|link| link.cut),
             split: !islands(lab.run()).is_empty(),
             writing: cluster.is_writing(),
+            failing: lab.modes().failing.is_on(),
+            in_lesson: lab.is_in_lesson(),
             nodes: cluster.nodes(),
             branched: lab.branches().all().len() > 1,
             can_undo_delete: lab.branches().can_undo(),

@@ -104,6 +104,8 @@ pub enum Command {
     Write,
     /// Switch the client's routine writes on or off.
     KeepWriting,
+    /// Let the page cause and heal faults, or end that.
+    KeepFailing,
     EditLogs,
     /// Show the rules of figure 2.
     Rules,

@@ -1,4 +1,4 @@
-//! The titles of the groups of commands.
+//! Texts about commands that are in no row of the table.
 
 use crate::command::Group;
 use crate::i18n::Text;
@@ -13,3 +13,8 @@ pub(super) const fn group(group: Group) -> Text {
         Group::Page => Text::new("The page", "Die Seite"),
     }
 }
+
+pub(super) const FAILING_NEEDS: Text = Text::new(
+    "This needs a cluster of at least three nodes in the lab.",
+    "Dafür braucht es im Labor einen Cluster mit mindestens drei Knoten.",
+);

@@ -2,7 +2,7 @@
 
 use crate::conditions::rule::Rule;
 use crate::conditions::{is_cut, past_actions};
-use raft_sim::{ActError, Action, EventId, Micros, Run, Settings};
+use raft_sim::{ActError, Action, Cluster, EventId, Micros, Run, Settings};
 
 /// With this seed there is one candidate, and its votes and acknowledgements arrive one by one. After the leader
 /// is stopped, the next election has no split vote.
@@ -10,6 +10,13 @@ pub const SEED: u64 = 0x276;
 
 pub(crate) fn start() -> Run {
     Run::new(settings(), SEED).expect("the settings of the opening are valid")
+}
+
+/// Returns `true` if a cluster has begun as the opening's, and still has its nodes and rules.
+pub fn is_of(cluster: &Cluster) -> bool {
+    (cluster.seed(), cluster.settings(), cluster.nodes()) == (SEED, &settings(), settings().nodes)
+        && !cluster.is_real()
+        && cluster.edits().next().is_none()
 }
 
 /// Without pre-votes, which a visitor has not met yet.
@@ -25,10 +32,11 @@ pub fn settings() -> Settings {
 }
 
 /// Performs an action. Before the first cut in a run with these settings, switches pre-vote on, so that healing
-/// topples no leader, and check-quorum off, so that a split shows two leaders.
-pub(crate) fn act(run: &mut Run, action: Action) -> Result<EventId, ActError> {
+/// topples no leader, and check-quorum off, so that a split shows two leaders. `keeps_rules` forbids that.
+pub(crate) fn act(run: &mut Run, action: Action, keeps_rules: bool) -> Result<EventId, ActError> {
     let (cluster, nodes) = (run.cluster(), run.cluster().settings().nodes);
     if is_cut(&action)
+        && !keeps_rules
         && *cluster.settings() == (Settings { nodes, ..settings() })
         && !past_actions(run).iter().any(|done| is_cut(&done.action))
     {

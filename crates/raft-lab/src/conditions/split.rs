@@ -1,8 +1,8 @@
 //! The split of the network that the page makes when the visitor has not drawn one.
 
 use crate::conditions::default_run;
-use crate::topology::islands::voters_from_leader;
-use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run};
+use crate::topology::islands::{is_replicating, voters_from_leader};
+use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, PacketKind, Run};
 
 /// How long each trial waits for the new leader.
 const ELECTION_WAIT_MAX: Micros = Micros::from_millis(600);
@@ -29,16 +29,26 @@ pub(crate) fn first_side(cluster: &Cluster) -> Vec<NodeId> {
 
 /// Returns the small side after whose loss the others elect a leader first. A bare majority needs all its votes, so
 /// with most sides a split vote comes first, which is another story.
-pub(crate) fn quickest_side(run: &Run) -> Vec<NodeId> {
+pub(crate) fn quickest_side(run: &Run, keeps_rules: bool) -> Vec<NodeId> {
     let (leader, limit) = (
         run.cluster().leader(),
         run.cluster().now().plus(ELECTION_WAIT_MAX),
     );
     let elected_at = |side: &Vec<NodeId>| -> Instant {
         let (mut trial, groups) = (run.clone(), vec![side.clone()]);
-        drop(default_run::act(&mut trial, Action::Partition { groups }));
+        drop(default_run::act(
+            &mut trial,
+            Action::Partition { groups },
+            keeps_rules,
+        ));
         while trial.cluster().leader() == leader && trial.cluster().now() < limit && trial.step_event() {}
         trial.cluster().now().min(limit)
     };
     sides(run.cluster()).min_by_key(elected_at).unwrap_or_default()
+}
+
+/// Returns `true` if a write is on its way to the leader or to a majority. A split would leave it on both sides.
+pub(crate) fn has_write_in_flight(cluster: &Cluster) -> bool {
+    is_replicating(cluster)
+        || (cluster.messages()).any(|message| matches!(message.kind, PacketKind::Request(_)))
 }

@@ -108,3 +108,8 @@ pub(crate) const fn rule_name(rule: Rule) -> Text {
         Rule::Forward => Text::new("forwarding", "Weiterleiten"),
     }
 }
+
+pub const RULES_SWITCHED: Text = Text::new(
+    "For cut links, this page has switched pre-vote on and check-quorum off.",
+    "Für getrennte Verbindungen ist jetzt die Vorabstimmung an und Check-Quorum aus.",
+);

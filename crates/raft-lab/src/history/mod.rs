@@ -37,6 +37,8 @@ pub struct History {
     own: Option<set_aside::OwnRuns>,
     /// `true` from the replacement of the run until the views have followed it.
     is_new_run: bool,
+    /// `true` once the user has chosen pre-vote or check-quorum, which a cut then leaves alone.
+    pub(crate) keeps_rules: bool,
 }
 
 impl History {
@@ -49,6 +51,7 @@ impl History {
             remarks: moments::RunAnnotations::default(),
             own: None,
             is_new_run: false,
+            keeps_rules: false,
         }
     }
 

@@ -1,5 +1,6 @@
 //! Performs the user's actions on the cluster.
 
+use crate::conditions::texts::RULES_SWITCHED;
 use crate::history::WallLine;
 use crate::i18n;
 use crate::lab::Lab;
@@ -27,6 +28,8 @@ impl Lab {
             self.notify(why);
             return false;
         }
+        // The opening says this in its own place.
+        let tells_rules = !self.modes.opening.is_newcomer();
         self.change(|parts, modes| {
             let mode = modes.current_mut(&parts.history);
             if let Some(is_done) = mode.intercept(parts, &action) {
@@ -39,6 +42,9 @@ impl Lab {
             };
             narration.credit_user(history.cluster().journal().get(acted.event));
             narration.dismiss();
+            if acted.has_switched_rules && tells_rules {
+                narration.notify(RULES_SWITCHED, &[]);
+            }
             // In a lesson, going back to try again is normal.
             if let Some(left) = acted.left_branch.filter(|_| !history.is_in_lesson()) {
                 let branches = history.branches();
@@ -100,6 +106,16 @@ impl Lab {
         let groups = vec![group.to_owned(), others];
         if self.act(Action::Partition { groups }) {
             self.change(|parts, _| parts.history.show_wall(group, line));
+            if self.cluster().is_writing() {
+                self.split_clients();
+            }
+        }
+    }
+
+    /// Keeps the client on one side of the split. A lesson's writes are its own business.
+    pub(crate) fn split_clients(&mut self) {
+        if !self.is_in_lesson() && !self.cluster().is_real() {
+            drop(self.change(|parts, _| parts.history.act(Action::SplitClients)));
         }
     }
 }

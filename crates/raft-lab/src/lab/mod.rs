@@ -2,6 +2,7 @@
 
 mod act;
 pub(crate) mod lessons;
+mod opening;
 mod runs;
 #[cfg(test)]
 mod tests;

@@ -18,7 +18,8 @@ impl Lab {
             *parts = Parts::new(default_run::start(), parts.playback.speed());
             parts.history.skip_initial_wait();
             modes.real = Real::default();
-            modes.opening.begin(modes.opening.is_newcomer());
+            modes.failing.switch(false);
+            modes.opening.begin(true);
         });
     }
 

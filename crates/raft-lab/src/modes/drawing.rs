@@ -10,6 +10,8 @@ pub struct Drawing {
     /// The entry whose loss is being shown.
     pub followed: Option<LogId>,
     pub messages: Messages,
+    /// The node whose part the user takes.
+    pub you: Option<NodeId>,
     /// The mark of a violation would give an answer away.
     pub hides_violations: bool,
     /// The real nodes whose state is not known, and for how long.

@@ -3,6 +3,7 @@
 pub mod card;
 pub mod challenge;
 pub mod chapter;
+pub mod failing;
 pub mod given;
 pub mod opening;
 pub mod practice;
@@ -12,6 +13,7 @@ pub mod rewritten;
 // What the modes share.
 pub mod allowed;
 pub mod drawing;
+pub mod faults;
 pub mod focus;
 pub(crate) mod hand_over;
 pub mod presentation;
@@ -24,6 +26,7 @@ use crate::modes::card::OpenCard;
 use crate::modes::challenge::Game;
 use crate::modes::chapter::OpenChapter;
 use crate::modes::drawing::Drawing;
+use crate::modes::failing::Failing;
 use crate::modes::focus::Focus;
 use crate::modes::given::Given;
 use crate::modes::opening::Opening;
@@ -139,13 +142,14 @@ pub enum OpenLesson {
     Practice(Box<Round>),
 }
 
-/// An open lesson directs its run. Without one, the origin of the run decides.
+/// An open lesson directs its run. Without one, the origin of the run decides, unless the page keeps failing.
 #[derive(Debug, Default)]
 pub struct Modes {
     pub(crate) lesson: Option<OpenLesson>,
     pub real: Real,
     pub given: Given,
     pub opening: Opening,
+    pub failing: Failing,
     pub rewritten: Rewritten,
     free_play: FreePlay,
 }
@@ -169,6 +173,7 @@ macro_rules! current {
             (_, Some(OpenLesson::Challenge(game))) => game,
             (_, Some(OpenLesson::Practice(round))) => &$($mut)? **round,
             (Origin::RealCluster, None) => &$($mut)? $modes.real,
+            (_, None) if $modes.failing.is_on() => &$($mut)? $modes.failing,
             (Origin::Table, None) => &$($mut)? $modes.given,
             (Origin::Search, None) => &$($mut)? $modes.rewritten,
             (Origin::Opening, None) => &$($mut)? $modes.opening,
@@ -211,6 +216,7 @@ impl Modes {
     pub(crate) fn follow(&mut self, parts: &mut Parts, is_new_run: bool) {
         if is_new_run {
             self.rewritten.judge(parts.history.run());
+            self.failing = Failing::default();
         }
         self.lesson.take_if(|_| !parts.history.is_in_lesson());
         self.real.follow(parts);

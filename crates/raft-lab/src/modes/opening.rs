@@ -2,6 +2,7 @@
 
 pub mod invitations;
 pub mod script;
+mod signs;
 #[cfg(test)]
 mod tests;
 mod texts;
@@ -9,20 +10,29 @@ mod texts;
 use crate::EVENTS_PER_FRAME_MAX;
 use crate::conditions::default_run;
 use crate::history::History;
+use crate::history::branches::switch::Acted;
 use crate::modes::opening::invitations::Invitations;
-use crate::modes::opening::script::{OpeningScript, Step};
+use crate::modes::opening::script::OpeningScript;
+use crate::modes::opening::signs::Signs;
 use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
+use crate::playback::back::previous_caption;
 use crate::playback::pace::{Forecast, Script};
 use crate::story::caption::Caption;
-use raft_sim::{Instant, Place, Run};
+use raft_sim::{Instant, Observed};
+
+/// Without the `#`.
+pub const ADDRESS: &str = "opening";
+/// *Next* looks this many times for another caption. By then, an invitation is due.
+const FORECASTS_MAX: usize = 4;
 
 #[derive(Debug, Default)]
 pub struct Opening {
     /// `true` if the visitor's run is that of the opening.
     is_intro: bool,
     script: OpeningScript,
+    signs: Signs,
 }
 
 impl Opening {
@@ -30,6 +40,29 @@ impl Opening {
     pub fn begin(&mut self, is_newcomer: bool) {
         *self = Self::default();
         (self.is_intro, self.script.newcomer) = (true, is_newcomer);
+    }
+
+    /// Shows the opening. If its run is in sight, that goes on. Any other run stays as a branch.
+    pub(crate) fn show(&mut self, parts: &mut Parts) {
+        let history = &mut parts.history;
+        history.stop_comparing();
+        parts.selected.select(None);
+        let is_in_sight = default_run::is_of(history.cluster());
+        if is_in_sight && !self.is_intro {
+            (self.is_intro, self.script) = (true, OpeningScript::of_stored(history.run()));
+        } else if is_in_sight && !self.script.has_missed_its_turn(history.run()) {
+            self.script.newcomer = true;
+        } else {
+            history.keeps_rules = false;
+            if is_in_sight {
+                history.replace(default_run::start());
+            } else if let way_back @ [_, ..] = parts.start_run(default_run::start()) {
+                parts.narration.notify(texts::RUN_KEPT, way_back);
+            }
+            parts.playback.play(true);
+            self.begin(true);
+        }
+        parts.history.skip_initial_wait();
     }
 
     /// Must be called when another run has replaced that of the opening.
@@ -57,7 +90,7 @@ impl Opening {
         self.is_intro && !history.is_in_lesson() && history.cluster().seed() == default_run::SEED
     }
 
-    fn narrates(&self, history: &History) -> bool {
+    pub(crate) fn narrates(&self, history: &History) -> bool {
         self.is_newcomer() && self.directs(history)
     }
 
@@ -66,73 +99,78 @@ impl Opening {
         self.is_intro && self.script.is_untouched(history.run()) && history.branches().all().len() == 1
     }
 
-    /// Skips to the next sentence, without pausing. Returns `false` on the full page, which steps by event.
-    pub fn next_sentence(&mut self, parts: &mut Parts) -> bool {
-        let applies = self.narrates(&parts.history);
-        if applies {
-            let until = Forecast::of(parts.history.run(), parts.narration.feed(), &self.script).next;
-            self.script
-                .advance(parts.history.run_mut(), until, EVENTS_PER_FRAME_MAX);
+    /// Skips to the next sentence, or to an invitation that comes before it.
+    pub(crate) fn next_sentence(&mut self, parts: &mut Parts) {
+        let (run, feed) = (parts.history.run_mut(), parts.narration.feed());
+        let was_invited = Invitations::of(&self.script, run).says.is_some();
+        'search: for _ in 0..FORECASTS_MAX {
+            let forecast = Forecast::of(run, feed, &self.script);
+            while run.cluster().now() < forecast.next {
+                let next = run.next_at().map_or(forecast.next, |at| at.min(forecast.next));
+                self.script.advance(run, next, EVENTS_PER_FRAME_MAX);
+                if !was_invited && Invitations::of(&self.script, run).says.is_some() {
+                    break 'search;
+                }
+            }
+            if forecast.changes {
+                break;
+            }
         }
-        applies
+        self.follow_signs(parts, 0);
+        parts.playback.play_caption();
     }
 
-    /// Goes to one of the numbered sentences.
-    pub fn go_to_sentence(&mut self, parts: &mut Parts, wanted: usize) {
-        for _ in 0..Step::NUMBERED {
-            match self.invitations(&parts.history).sentence {
-                Some(number) if number < wanted => self.next_sentence(parts),
-                Some(number) if number > wanted => self.previous_sentence(parts),
-                _ => return,
-            };
-        }
-    }
-
-    /// Returns to the start of the previous sentence, without pausing. Returns `false` on the full page.
-    pub fn previous_sentence(&self, parts: &mut Parts) -> bool {
-        if !self.narrates(&parts.history) {
-            return false;
-        }
-        let history = &mut parts.history;
-        let step = self.script.step(history.run());
-        if !step.is_some_and(|step| step.number().is_some() || step == Step::KeepsWriting) {
-            let mut news = parts.narration.story().iter().filter(|line| !line.is_routine());
-            let latest = news.next().map(|line| line.at);
-            match news.find(|line| Some(line.at) < latest) {
-                Some(line) => _ = history.run_mut().seek_event(line.event),
-                None => history.seek(Instant::ZERO),
-            }
-            return true;
-        }
-        let leave_step = |run: &mut Run| {
-            let here = self.script.step(run);
-            while self.script.step(run) == here && run.place() != Place::default() {
-                run.step_back();
-            }
-            self.script.step(run) != here
-        };
-        let run = history.run_mut();
-        if leave_step(run) && leave_step(run) {
-            run.step_event();
-        }
-        true
+    /// Returns to the start of the previous sentence.
+    pub(crate) fn previous_sentence(&self, parts: &mut Parts) {
+        let start = previous_caption(parts.history.run(), parts.narration.feed(), &self.script);
+        // Nothing happens before the first timer is about to run out.
+        let first = Instant(default_run::settings().election_timeout_min.0 / 10 * 9);
+        parts.history.seek(start.max(first));
+        parts.playback.play_caption();
     }
 
     pub fn invitations(&self, history: &History) -> Invitations {
-        match self.narrates(history) {
-            true => Invitations::of(&self.script, history.run()),
-            false => Invitations::default(),
+        if !self.narrates(history) {
+            return Invitations::default();
+        }
+        let invitations = Invitations::of(&self.script, history.run());
+        Invitations {
+            sign: self
+                .signs
+                .shown()
+                .filter(|_| invitations.sentence.is_none())
+                .map(texts::sign),
+            ..invitations
+        }
+    }
+
+    fn follow_signs(&mut self, parts: &Parts, wall_micros: u64) {
+        if self.is_newcomer() {
+            let (run, speed) = (parts.history.run(), parts.playback.speed());
+            self.signs
+                .follow(run.cluster(), self.script.step(run), speed, wall_micros);
         }
     }
 }
 
 impl Mode for Opening {
+    fn after_action(&mut self, parts: &mut Parts, _: &Acted) {
+        parts.playback.stop_waiting();
+        self.follow_signs(parts, 0);
+    }
+
     fn after_jump(&mut self, parts: &mut Parts) {
         self.script.act(parts.history.run_mut());
     }
 
     fn play(&mut self, parts: &mut Parts, frame: Frame) {
+        self.script.page.keeps_rules = parts.history.keeps_rules;
         play_paced(parts, &mut self.script, frame, None);
+        self.follow_signs(parts, frame.wall_micros);
+    }
+
+    fn address(&self) -> Option<String> {
+        self.is_newcomer().then(|| ADDRESS.to_owned())
     }
 
     /// First-time visitors see the captions of the script until they act.

@@ -244,6 +244,7 @@ impl Mode for Round {
         Drawing {
             answers: self.answers(),
             followed: (self.watched).and_then(|watched| watched.proof?.entry(&self.question.table)),
+            you: self.question.delivery.as_ref().map(|delivery| delivery.to),
             // Other messages and recent events would give the answer away.
             messages: if self.is_at_question() {
                 Messages::Only(asked_about)

@@ -1,5 +1,6 @@
 //! How the run plays: whether, how fast, and which part the timeline shows.
 
+pub(crate) mod back;
 pub mod clock;
 pub mod pace;
 pub mod span;
@@ -18,6 +19,8 @@ pub struct Playback {
     clock: Clock,
     pace: Pace,
     playing: bool,
+    /// True if the run pauses before each new caption.
+    waits_for_reader: bool,
     /// The part of the run that the timeline shows.
     shown: Span,
     /// True if `shown` is less than the whole run.
@@ -41,6 +44,7 @@ impl Playback {
             clock: Clock::at(speed),
             pace: Pace::default(),
             playing: true,
+            waits_for_reader: false,
             shown: Span::default(),
             zoomed: false,
             part: VisibleSpan::default(),
@@ -59,7 +63,21 @@ impl Playback {
     }
 
     pub(crate) const fn play(&mut self, playing: bool) {
-        self.playing = playing;
+        (self.playing, self.waits_for_reader) = (playing, false);
+    }
+
+    /// Plays as long as the caption stands. A run that the user has paused stays so.
+    pub(crate) const fn play_caption(&mut self) {
+        self.playing |= self.waits_for_reader;
+        self.waits_for_reader = self.playing;
+    }
+
+    pub const fn waits_for_reader(&self) -> bool {
+        self.waits_for_reader
+    }
+
+    pub(crate) const fn stop_waiting(&mut self) {
+        self.play(self.playing || self.waits_for_reader);
     }
 
     pub(crate) const fn pause_if(&mut self, pauses: bool) {
@@ -75,6 +93,7 @@ impl Playback {
     }
 
     pub(crate) const fn set_aside(&mut self) {
+        self.stop_waiting();
         self.before_lesson = (self.clock.speed, self.playing);
     }
 
@@ -109,8 +128,16 @@ impl Playback {
         if let Some(end) = pause_at.filter(|end| now < *end && *end <= to) {
             (to, self.playing) = (end, false);
         }
+        if self.waits_for_reader
+            && let Some(end) = self
+                .pace
+                .end_of_caption(run, feed, script)
+                .filter(|end| *end <= to)
+        {
+            (to, self.playing) = (end.max(now), false);
+        }
         script.advance(run, to, EVENTS_PER_FRAME_MAX);
-        if is_paced {
+        if is_paced || self.waits_for_reader {
             self.pace.end_frame(run);
         }
     }

@@ -38,7 +38,15 @@ pub trait Script: Clone {
     fn act(&mut self, run: &mut Run);
 
     /// Plays up to `to`, or for at most `events_max` events.
-    fn advance(&mut self, run: &mut Run, to: Instant, events_max: u64);
+    fn advance(&mut self, run: &mut Run, to: Instant, events_max: u64) {
+        for _ in 0..events_max {
+            self.act(run);
+            if run.next_at().is_none_or(|at| at > to) {
+                return run.advance_to(to);
+            }
+            run.step_event();
+        }
+    }
 
     /// Returns the caption, given that of the story.
     fn caption(&self, run: &Run, story: Caption) -> Caption;
@@ -67,6 +75,8 @@ pub struct Forecast {
     until: Instant,
     /// The start of the next caption that stands long enough to be read.
     pub next: Instant,
+    /// `false` if the caption outlasts the lookahead.
+    pub changes: bool,
     /// `true` if there is news at `until`, and not just routine or the end of the lookahead.
     has_news: bool,
     /// `true` if the next caption belongs to the same wait for a candidate.
@@ -97,6 +107,7 @@ impl Forecast {
         };
         let mut later = successor(&mut run, &caption, start.plus(LOOKAHEAD));
         let until = run.cluster().now();
+        let changes = later.is_some();
         let has_news = later.as_ref().is_some_and(|later| !later.is_routine);
         let wait_goes_on = has_news && begins_in_wait && has_only_followers(run.cluster());
         let mut next = until;
@@ -108,6 +119,7 @@ impl Forecast {
             caption,
             until,
             next,
+            changes,
             has_news,
             wait_goes_on,
         }
@@ -137,9 +149,7 @@ impl Pace {
         usual: Micros,
     ) -> Instant {
         let now = run.cluster().now();
-        if self.left_at != Some(position(run)) || now >= self.forecast.until {
-            self.adopt(Forecast::of(run, feed, script), now == self.forecast.next);
-        }
+        self.look_ahead(run, feed, script);
         let remaining = self.forecast.until.since(now).0;
         let is_quick = self.forecast.has_news && only_timers_run(run.cluster());
         let fastest = usual.0 * if is_quick { SPEEDUP_MAX } else { 1 };
@@ -156,6 +166,20 @@ impl Pace {
             now.plus(Micros(span))
         } else {
             self.forecast.next
+        }
+    }
+
+    /// Returns the last instant of the present caption, if that is near.
+    pub fn end_of_caption(&mut self, run: &Run, feed: &Feed, script: &impl Script) -> Option<Instant> {
+        self.look_ahead(run, feed, script);
+        (self.forecast.changes).then(|| Instant(self.forecast.until.0.saturating_sub(1)))
+    }
+
+    fn look_ahead(&mut self, run: &Run, feed: &Feed, script: &impl Script) {
+        let now = run.cluster().now();
+        if self.left_at != Some(position(run)) || now >= self.forecast.until {
+            self.adopt(Forecast::of(run, feed, script), now == self.forecast.next);
+            self.end_frame(run);
         }
     }
 

@@ -8,12 +8,13 @@ pub mod texts;
 use crate::conditions::rule::Rule;
 use crate::conditions::texts::switch_rule;
 use crate::i18n;
+use crate::story::about::About;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
-use crate::story::texts::still_leads;
+use crate::topology::links::link_across;
 use crate::topology::reach::Reach;
 use raft_sim::edits::RuleName;
-use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running, Term, node_name};
+use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running, node_name};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Caption {
@@ -29,12 +30,13 @@ pub struct Caption {
     pub line: Option<EventId>,
     /// True if it only says that all is well and the client keeps writing.
     pub is_routine: bool,
+    pub about: About,
     pub remedy: Option<Remedy>,
     /// True if the run has paused for this caption, and a button lets it continue.
     pub waits: bool,
 }
 
-/// A button beside the caption that ends the state that it describes.
+/// A button beside the caption that does what it suggests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remedy {
     pub label: String,
@@ -54,17 +56,24 @@ pub(super) const WRITES_UNTIL_CALM: u32 = 3;
 
 impl Caption {
     pub fn of(cluster: &Cluster, feed: &Feed) -> Self {
-        if let Some(caption) = no_majority(cluster).or_else(|| partial::caption(cluster, feed.unrest())) {
+        let news = feed.new_leader().filter(|line| is_as_elected(line, cluster));
+        let news: Option<&Line> = news.or_else(|| feed.latest()).map(AsRef::as_ref);
+        if let Some(state) = no_majority(cluster).map(|state| state.with_caveat(cluster)) {
+            return match news.filter(|line| line.content.fact == Some(Fact::Gesture)) {
+                Some(gesture) => Self {
+                    why: state.says,
+                    about: About::default(),
+                    ..Self::of_line(gesture)
+                },
+                None => state,
+            };
+        }
+        if let Some(caption) = partial::caption(cluster, feed.unrest()) {
             return caption.with_caveat(cluster);
         }
-        let news: Option<&Line> = feed.latest().map(AsRef::as_ref);
         let is_in_progress = news.is_some_and(|line| line.content.state == State::InProgress);
-        let writes = if is_in_progress {
-            0
-        } else {
-            feed.writes_since_news()
-        };
-        if let Some(caption) = steady::caption(cluster, writes) {
+        let quiet = news.map(|line| feed.unrest().until.since(line.at));
+        if !is_in_progress && let Some(caption) = steady::caption(cluster, feed.writes_since_news(), quiet) {
             return caption;
         }
         let Some(line) = news else {
@@ -80,12 +89,14 @@ impl Caption {
                 actions: vec![Action::ShutDown { node }],
             });
         }
-        // Mention a leader of an older term that is still running, unless the line already mentions it.
-        if let Some((older, term)) = older_leader(cluster) {
-            if fact != Some(Fact::OlderLeader(older, term)) {
-                caption.add_reason(&still_leads(older, term));
-            }
-        } else if fact == Some(Fact::Committed)
+        if let Some((a, b)) = (caption.about.links_of).and_then(|leader| link_across(cluster, leader)) {
+            caption.remedy = Some(Remedy {
+                label: texts::cut(a, b),
+                actions: vec![Action::CutBoth { a, b }],
+            });
+        }
+        if fact == Some(Fact::Committed)
+            && leaders(cluster).len() == 1
             && let Some(leader) = cluster.leader()
         {
             let behind = steady::left_behind(cluster, leader);
@@ -114,6 +125,7 @@ impl Caption {
             event: Some(line.event),
             explained: line.has_causes.then_some(line.event),
             line: Some(line.id),
+            about: line.content.about.clone(),
             ..Self::default()
         };
         caption.add_reason(&line.content.why);
@@ -148,16 +160,23 @@ pub fn has_other_quorum(cluster: &Cluster) -> bool {
         .any(|edit| matches!(edit.rule(), RuleName::Win | RuleName::Commit))
 }
 
-/// Returns the leader of the older term, if two leaders are running.
-fn older_leader(cluster: &Cluster) -> Option<(NodeId, Term)> {
-    let nodes = cluster
+/// Returns the nodes that are known to run as leaders.
+fn leaders(cluster: &Cluster) -> Vec<NodeId> {
+    let leads = |node: &NodeId| {
+        cluster.running(*node) == Some(Running::Running) && cluster.role(*node) == Some(Role::Leader)
+    };
+    cluster
         .node_ids()
-        .filter(|node| !cluster.is_unobserved(*node))
-        .filter_map(|node| Observed::node(cluster, node));
-    let leaders = nodes.filter(|node| node.running == Running::Running && node.status.role == Role::Leader);
-    let leaders: Vec<_> = leaders.map(|node| (node.id, node.status.term)).collect();
-    let older = leaders.iter().min_by_key(|(_, term)| *term)?;
-    leaders.iter().any(|(_, term)| *term > older.1).then_some(*older)
+        .filter(|node| leads(node) && !cluster.is_unobserved(*node))
+        .collect()
+}
+
+/// Returns `true` if the leaders are still those of an election's line. The decision of a rewritten rule is the greater news.
+fn is_as_elected(line: &Line, cluster: &Cluster) -> bool {
+    let now = cluster
+        .leader()
+        .map(|leader| Fact::Won(leader, leaders(cluster).len()));
+    line.content.fact == now && cluster.edits().next().is_none()
 }
 
 fn no_majority(cluster: &Cluster) -> Option<Caption> {
@@ -287,35 +306,22 @@ mod tests {
     fn caption_is_the_newest_line_of_the_story() {
         let caption = played(Settings::plain(), &[&[1, 2]], 10);
         assert_eq!(caption.says, "The network is split.");
-        assert_eq!(caption.why, "A and B on one side; C, D and E on the other.");
+        assert_eq!(
+            caption.why,
+            "A and B on one side; C, D and E on the other. A reaches no majority."
+        );
     }
 
     #[test]
     fn caption_names_both_leaders_while_there_are_two() {
         let mut settings = Settings::plain();
         settings.check_quorum = false;
-        let caption = played(settings.clone(), &[&[1, 2]], 600);
+        let caption = played(settings.clone(), &[&[1, 2]], 300);
         assert_eq!(
             caption.says,
             "E is leader of term 2, and A is still leader of term 1."
         );
-        // The newest line is about another event, so the caption mentions the older leader in its reason.
-        let mut run = raft_sim::Run::new(settings, 0x2a).unwrap();
-        run.advance_to(raft_sim::Instant(400_000));
-        let groups = vec![vec![NodeId(1), NodeId(2)]];
-        run.act(Action::Partition { groups }).unwrap();
-        run.advance_to(raft_sim::Instant(1_000_000));
-        let stop = run.act(Action::Stop { node: NodeId(2) }).unwrap();
-        let mut feed = Feed::default();
-        feed.credit_user(run.cluster().journal().get(stop));
-        feed.follow(run.cluster());
-        let caption = Caption::of(run.cluster(), &feed);
-        assert_eq!(caption.says, "You stopped B.");
-        assert_eq!(caption.explained, None);
-        assert!(
-            caption.why.ends_with(". A is still leader of term 1."),
-            "{}",
-            caption.why
-        );
+        let caption = played(settings, &[&[1, 2]], 1_500);
+        assert_eq!(caption.says, "There are two leaders, but only E can commit.");
     }
 }

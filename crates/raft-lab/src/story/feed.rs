@@ -5,15 +5,18 @@
 
 use crate::i18n;
 use crate::story::caption::WRITES_UNTIL_CALM;
-use crate::story::lines::{self, Fact, Lines, Repair, Unrest};
+use crate::story::lines::{self, Fact, Lines, Repair, State, Unrest};
 use raft_sim::story::{Description, Importance, describe_from};
-use raft_sim::{Cluster, EventId, Instant, Journal, Record};
+use raft_sim::{Cluster, EventId, Instant, Journal, Micros, Record};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The maximum number of lines to keep in the list of every event. Older lines are created again when the
 /// user goes back in time.
 const LINES_MAX: usize = 1_000;
+
+/// A new leader outranks other news for this long, which at reading pace is enough to read it.
+const NEW_LEADER_PRIORITY: Micros = Micros::from_millis(12);
 
 /// An event as a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -137,6 +140,14 @@ impl Feed {
         self.story().iter().find(|line| !line.is_routine())
     }
 
+    /// Returns the line of an election that has just been won, unless an action or a loss has followed it.
+    pub(super) fn new_leader(&self) -> Option<&Rc<lines::Line>> {
+        let is_recent = |line: &&Rc<lines::Line>| self.unrest().until.since(line.at) < NEW_LEADER_PRIORITY;
+        let recent = self.story().iter().take_while(is_recent);
+        let mut ordinary = recent.take_while(|line| line.has_causes && line.content.state != State::Bad);
+        ordinary.find(|line| matches!(line.content.fact, Some(Fact::Won(..))))
+    }
+
     /// Returns the number of routine writes since the line that [`Self::latest`] returns.
     pub(super) fn writes_since_news(&self) -> u32 {
         let writes = self.story().first().and_then(|line| line.writes.as_ref());
@@ -166,10 +177,13 @@ impl Feed {
     /// Returns at most `max_lines` lines, newest first: the story, or all events if `details` is true.
     pub fn view(&self, details: bool, max_lines: usize) -> FeedView {
         if !details {
-            let story = self.story.newest_first();
+            // Only the latest routine writes have a row.
+            let mut has_routine = false;
+            let mut story = (self.story().iter())
+                .filter(|line| !line.is_routine() || !std::mem::replace(&mut has_routine, true));
             return FeedView {
-                story: story.iter().take(max_lines).cloned().collect(),
-                more: story.len() > max_lines,
+                story: story.by_ref().take(max_lines).cloned().collect(),
+                more: story.next().is_some(),
                 ..FeedView::default()
             };
         }

@@ -11,7 +11,9 @@ mod action;
 mod around;
 mod catch_up;
 mod command;
+mod consequence;
 mod election;
+mod late_effect;
 mod logs;
 mod network;
 mod retry;
@@ -19,6 +21,7 @@ mod retry;
 mod tests;
 mod traffic;
 
+use crate::story::about::About;
 use action::UserAction;
 use around::ClusterEvent;
 use catch_up::CatchUp;
@@ -77,6 +80,7 @@ pub struct LineContent {
     pub state: State,
     /// What the line states, if other sentences depend on that.
     pub fact: Option<Fact>,
+    pub about: About,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,8 +88,10 @@ pub enum Fact {
     Committed,
     /// A command is lost, and its client was promised nothing.
     NeverCommitted,
-    /// This node is still leader of this older term.
-    OlderLeader(NodeId, Term),
+    /// This node has won an election. That made this many leaders.
+    Won(NodeId, usize),
+    /// A node was stopped or restarted, or links were cut or healed.
+    Gesture,
     Repaired(Repair),
     /// Followers get, or have got, the entries that they missed.
     CaughtUp,
@@ -179,6 +185,7 @@ impl Lines {
             self.story = Story::default();
             self.checkpoints.clear();
         }
+        self.story.network.tells_consequences = !cluster.is_real() && cluster.given().is_none();
         self.story.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
         for record in journal.since(self.story.next.max(journal.start())) {
             let last_checkpoint = self.checkpoints.last().map_or(0, |checkpoint| checkpoint.next.0);

@@ -1,9 +1,12 @@
 //! The run in sentences: the story, the list of all events, and the caption under the stage.
 
+pub mod about;
 pub mod caption;
 pub mod causes;
 pub mod entry;
 pub mod feed;
+#[cfg(test)]
+pub(crate) mod judge;
 pub mod lines;
 pub mod rules;
 pub(crate) mod safe;

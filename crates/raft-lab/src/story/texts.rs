@@ -20,7 +20,7 @@ pub fn names(nodes: &[NodeId]) -> String {
     and(language(), &letters)
 }
 
-/// A number as a word, up to six.
+/// A number as a word, up to seven.
 pub(super) fn number(count: u32) -> String {
     let words = [
         Text::new("none", "keiner"),
@@ -30,6 +30,7 @@ pub(super) fn number(count: u32) -> String {
         Text::new("four", "vier"),
         Text::new("five", "fünf"),
         Text::new("six", "sechs"),
+        Text::new("seven", "sieben"),
     ];
     let word = usize::try_from(count).ok().and_then(|count| words.get(count));
     word.map_or_else(|| count.to_string(), |word| Text::to_owned(*word))
@@ -56,17 +57,29 @@ pub(super) fn link_is_cut(to: NodeId) -> String {
     say!("Its link to {to} is cut", "Seine Verbindung zu {to} ist getrennt")
 }
 
-pub fn leads(term: Term, beside: Option<(NodeId, Term)>) -> String {
-    match beside {
-        Some((other, older)) => {
-            let still_leads = still_leads(other, older);
+/// `older` are the nodes that still lead older terms.
+pub fn leads(term: Term, older: &[(NodeId, Term)]) -> String {
+    let others = match older {
+        [] => return say!("is leader of term {term}", "ist Leader in Term {term}"),
+        [(node, older)] => {
+            let node = node_name(*node);
             say!(
-                "is leader of term {term}, and {still_leads}",
-                "ist Leader in Term {term}, und {still_leads}"
+                "{node} is still leader of term {older}",
+                "{node} ist noch Leader in Term {older}"
             )
         }
-        None => say!("is leader of term {term}", "ist Leader in Term {term}"),
-    }
+        _ => {
+            let who = names(&Vec::from_iter(older.iter().map(|(node, _)| *node)));
+            say!(
+                "{who} are still leaders of older terms",
+                "{who} sind noch Leader in älteren Terms"
+            )
+        }
+    };
+    say!(
+        "is leader of term {term}, and {others}",
+        "ist Leader in Term {term}, und {others}"
+    )
 }
 pub(super) fn was_leader(term: Term) -> String {
     say!("It was leader of term {term}", "Er war Leader in Term {term}")
@@ -97,11 +110,4 @@ pub fn citation(section: &str) -> String {
         return reference;
     }
     say!("Raft paper, {reference}", "Raft-Paper, {reference}")
-}
-pub fn still_leads(node: NodeId, term: Term) -> String {
-    let node = node_name(node);
-    say!(
-        "{node} is still leader of term {term}",
-        "{node} ist noch Leader in Term {term}"
-    )
 }

@@ -1,6 +1,7 @@
 //! The links between the nodes, and the directions in which they are cut.
 
-use raft_sim::{LinkView, NodeId};
+use crate::topology::reach::Reach;
+use raft_sim::{Cluster, LinkView, NodeId, Running};
 
 /// The link between two nodes. `a` has the lower id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,4 +65,15 @@ pub fn links(ways: impl Iterator<Item = LinkView>) -> Vec<LinkMark> {
         }
     }
     pairs.into_values().collect()
+}
+
+/// Returns the ends of a working link of `node`. It crosses the ring if it can, where it is the easiest to see.
+pub(crate) fn link_across(cluster: &Cluster, node: NodeId) -> Option<(NodeId, NodeId)> {
+    let (reach, members, count) = (Reach::of(cluster), cluster.configuration(), cluster.nodes());
+    let ring = (2..=count + 1).map(|step| NodeId((node.0 - 1 + step) % count + 1));
+    let mut others = ring.filter(|other| *other != node && members.is_voter(*other));
+    let other = others.find(|other| {
+        reach.are_connected(node, *other) && cluster.running(*other) == Some(Running::Running)
+    })?;
+    Some((node.min(other), node.max(other)))
 }

@@ -94,6 +94,10 @@ impl Autosave {
         self.last.is_some()
     }
 
+    pub fn last_recording(&self) -> Option<&Recording> {
+        self.last.as_ref()?.recording()
+    }
+
     pub fn forget_last(&mut self) {
         self.last = None;
     }

@@ -3,6 +3,7 @@
 use crate::features::command_button::CommandButton;
 use crate::features::menu::list::MenuButton;
 use crate::features::menu::texts;
+use crate::features::opening;
 use crate::features::tour::view::{Press, label_of, sections};
 use crate::i18n;
 use crate::ui::icons::{Icon, mark};
@@ -26,7 +27,10 @@ pub struct HeaderProps {
     pub seed: u64,
     /// The state that decides which commands are available.
     pub facts: Facts,
-    pub section: Section,
+    /// `None` in the opening.
+    pub section: Option<Section>,
+    /// The opening has nothing to share before its first fault.
+    pub hides_share: bool,
     pub onpress: Callback<Press>,
     pub oncommand: Callback<Command>,
 }
@@ -35,7 +39,11 @@ pub struct HeaderProps {
 pub fn Header(props: &HeaderProps) -> Html {
     html! {
         <header class="top">
-            <h1 class="name">{ mark() }{ i18n::NAME }</h1>
+            <h1 class="name">
+                if props.section.is_none() || props.facts.real.live { { mark() }{ i18n::NAME } } else {
+                    <a href={format!("#{}", opening::ADDRESS)} data-command="opening" title={opening::texts::TO_OPENING.now()}>{ mark() }{ i18n::NAME }</a>
+                }
+            </h1>
             if !props.compact && !props.facts.real.live { { sections(props.section, &props.onpress) } }
             // The seed, for screen readers only: the menu shows it to everyone else. The replay of a real
             // cluster has no seed.
@@ -46,7 +54,7 @@ pub fn Header(props: &HeaderProps) -> Html {
                 <CommandButton command={Command::Palette} icon={Some(Icon::Search)} icon_only={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH.now()))}
                                class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
                 <CommandButton command={Command::Share} icon={props.compact.then_some(Icon::Share)} icon_only={props.compact}
-                               class={classes!("share", props.compact.then_some("quiet-button"))}
+                               class={classes!("share", props.hides_share.then_some("idle"), props.compact.then_some("quiet-button"))}
                                facts={props.facts} onclick={props.oncommand.clone()} />
                 <MenuButton open={props.menu} oncommand={props.oncommand.clone()} />
             </div>

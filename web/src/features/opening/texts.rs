@@ -1,7 +1,8 @@
 //! Texts of the opening.
 
 use crate::i18n::Text;
-use raft_lab::modes::opening::invitations::{Invitation, Undo};
+use raft_lab::modes::faults::Undo;
+use raft_lab::modes::opening::invitations::Invitation;
 use raft_lab::modes::opening::script::Step;
 use raft_lab::say;
 use raft_sim::{Action, letter};
@@ -24,6 +25,7 @@ pub const TAP: Text = Text::new(
 );
 pub const TAKE_TOUR: Text = Text::new("Take the tour", "Zur Tour");
 pub const SHOW_ALL: Text = Text::new("Show all controls", "Alles zeigen");
+pub const TO_OPENING: Text = Text::new("Show the opening", "Zeigt die Einführung");
 pub const BACK: Text = Text::new("Back", "Zurück");
 pub const NEXT: Text = Text::new("Next", "Weiter");
 
@@ -39,10 +41,7 @@ pub fn button(invitation: Invitation, action: Option<&Action>) -> String {
             let node = letter(*node);
             say!("Stop {node}", "{node} stoppen")
         }
-        (_, Some(Action::CutBoth { a, b })) => {
-            let [a, b] = [*a, *b].map(letter);
-            say!("Cut {a}\u{2013}{b}", "{a}\u{2013}{b} trennen")
-        }
+        (_, Some(Action::CutBoth { a, b })) => raft_lab::story::caption::texts::cut(*a, *b),
         (_, Some(Action::Submit { command, .. })) => say!("Send {command}", "{command} senden"),
         (Invitation::StopLeader, _) => say!("Stop", "Stoppen"),
         (Invitation::CutLink, _) => say!("Cut", "Trennen"),

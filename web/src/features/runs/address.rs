@@ -58,12 +58,12 @@ impl Runs {
         }
     }
 
-    /// Sets the URL fragment to the open chapter or challenge. Removes the fragment if neither is open.
+    /// Sets the URL fragment to the open lesson or the opening. The lab has none.
     pub fn update_fragment(&self, lab: &Lab) {
         if lab.is_in_lesson() {
             self.save_progress(lab);
         } else {
-            address::set_fragment(None);
+            address::set_fragment(lab.address().as_deref());
         }
     }
 

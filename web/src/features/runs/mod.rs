@@ -42,7 +42,8 @@ impl Runs {
     /// address asks for, or the run of the opening. If a run from the last visit can be restored, that run later
     /// replaces this one.
     pub(crate) fn start(start: &Start, send: Callback<Msg>) -> (Self, Lab) {
-        let has_params = start.has_params() || !browser::address::fragment().is_empty();
+        let has_params =
+            start.has_params() || !["", opening::ADDRESS].contains(&&browser::address::fragment()[..]);
         if start.embed.is_some() {
             browser::storage::disable();
         }
@@ -66,8 +67,8 @@ impl Runs {
         let requests_run = start.requests_run || start.live.is_some() || reopened.is_some();
         let mut autosave = Autosave::load(requests_run, start.speed, &mut lab, send.reform(Msg::Autosave));
         autosave.enabled = start.embed.is_none() && start.live.is_none();
-        if !has_params {
-            opening::begin(&mut lab, reopened.is_none() && !autosave.has_last());
+        if !has_params && reopened.is_none() {
+            opening::begin(&mut lab, autosave.last_recording());
         }
         if let Some(text) = reopened {
             autosave.forget_last();
@@ -167,6 +168,18 @@ impl Runs {
     pub fn after_new_run(&mut self, lab: &mut Lab) {
         self.autosave.new_run(lab);
         opening::leave_run(lab);
+    }
+
+    /// Shows the opening. The run in the lab goes on if it is the opening's, and else stays as a branch.
+    pub fn show_opening(&mut self, lab: &mut Lab) {
+        self.settle(lab);
+        self.unlink(lab);
+        let branch = lab.branches().current();
+        lab.show_opening();
+        if lab.branches().current() != branch {
+            self.autosave.new_run(lab);
+        }
+        crash::set_recording(lab.history().replayable_recording());
     }
 
     /// Starts a run with these settings and this seed.

@@ -3,6 +3,7 @@
 use crate::browser::{address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
 use crate::features::layout::{Overlay, zoom};
+use crate::features::opening;
 use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::{Reply, Request};
@@ -198,6 +199,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
         Press::Hint => lab.hint(),
         Press::Guess(answer) => lab.guess(answer),
         Press::Lab => {
+            opening::end(lab);
             runs.go_home(lab);
             address::set_fragment(None);
             return Some(Request::RevealStage);

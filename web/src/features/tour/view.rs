@@ -87,18 +87,19 @@ pub fn invitations() -> Html {
     links.collect()
 }
 
-/// The navigation between the main parts of the page.
-pub fn sections(at: Section, onpress: &Callback<Press>) -> Html {
+/// The navigation between the main parts of the page. `at` is `None` in the opening.
+pub fn sections(at: Option<Section>, onpress: &Callback<Press>) -> Html {
     let button = |name: &'static str, section: Section, press: Press| {
         html! {
-            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == section).then_some("page")}
+            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == Some(section)).then_some("page")}
                     onclick={onpress.reform(move |_: MouseEvent| press)}>{ label_of(section).now() }</button>
         }
     };
     html! {
         <nav class="places" aria-label={words::SECTIONS.now()}>
             { button("tour", Section::Tour, Press::Tour) }
-            { button("lab", Section::Lab, Press::Lab) }
+            // The opening has its own button for the lab.
+            if at.is_some() { { button("lab", Section::Lab, Press::Lab) } }
             { button("gallery", Section::Gallery, Press::Gallery) }
             { button("challenges", Section::Challenge, Press::Challenges) }
         </nav>

@@ -157,6 +157,7 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     set(backdrop, "data-hue", &hue(head.term).to_string());
     set_flag(group, "data-stopped", head.stopped);
     set_flag(group, "data-leads", head.leads);
+    set_flag(group, "data-you", head.is_you);
     let whole = Rect::new(grid.area.left, band.top, grid.area.right, band.bottom);
     add_rect(backdrop, "row-light", whole.grown(2.0), 8.0);
     if head.stopped {

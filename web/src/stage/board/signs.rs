@@ -99,6 +99,7 @@ impl CellSvg {
 
     pub(crate) fn set_status(&self, cell: &Cell) {
         set(&self.group, "data-status", cell.status.name());
+        set_flag(&self.group, "data-recedes", cell.recedes);
         set_flag(&self.group, "data-hovers", cell.unflushed);
         set_flag(&self.group, "data-lasts", cell.mark == Some(Mark::Safe));
         set_flag(&self.group, "data-unsafe", cell.mark == Some(Mark::Unsafe));

@@ -10,6 +10,7 @@ use crate::stage::scene::{Membership, Scene};
 use crate::stage::texts;
 use raft_lab::modes::focus::Focus;
 use raft_lab::modes::proof::Answers;
+use raft_lab::story::about::About;
 use raft_lab::story::entry;
 use raft_lessons::Sign;
 use raft_sim::mutants::off_in;
@@ -45,6 +46,7 @@ pub(crate) struct Table {
     pub(crate) answers: Answers,
     /// The entry whose loss is being played.
     pub(crate) followed: Option<LogId>,
+    pub(crate) about: About,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,6 +65,8 @@ pub(crate) struct RowHeader {
     pub(crate) island: usize,
     pub(crate) term: u64,
     pub(crate) leads: bool,
+    /// True if the user takes this node's part.
+    pub(crate) is_you: bool,
     pub(crate) stopped: bool,
     /// The last index that the snapshot covers, and the last one that was removed from the log for it.
     pub(crate) snapshot: (u64, u64),
@@ -102,6 +106,8 @@ pub(crate) struct Cell {
     /// The whole entry in words.
     pub(crate) title: String,
     pub(crate) mark: Option<Mark>,
+    /// True if the caption is about later entries.
+    pub(crate) recedes: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -261,10 +267,16 @@ impl Table {
         // A selected leader shows its own view, even if it has been replaced.
         let leader = nodes.iter().filter(leads);
         let leader = leader.max_by_key(|node| (Some(node.id) == viewport.node, node.status.term));
-        let progress = |node: NodeId| {
-            let is_asked =
-                focus.progress || focus.next_index || [Some(node), Some(leader?.id)].contains(&viewport.node);
-            let peer = leader?.status.progress.iter().find(|peer| peer.peer == node)?;
+        let is_free = *focus == Focus::default() && cluster.given().is_none();
+        let progress = |node: &NodeView| {
+            let leader = leader?;
+            let is_in_repair =
+                || can_be_repaired(cluster, node) && lag::first_conflict(cluster, node, leader).is_some();
+            let is_asked = focus.progress
+                || focus.next_index
+                || [Some(node.id), Some(leader.id)].contains(&viewport.node)
+                || is_free && (scene.about.followers.contains(&node.id) || is_in_repair());
+            let peer = leader.status.progress.iter().find(|peer| peer.peer == node.id)?;
             is_asked.then_some((peer.matched.0, peer.next.0))
         };
         let row = |node: &NodeView| {
@@ -272,7 +284,7 @@ impl Table {
             let given = focus.match_indexes.iter().find(|(peer, _)| *peer == node.id);
             head.progress = given
                 .map(|(_, matched)| (*matched, matched + 1))
-                .or_else(|| progress(node.id));
+                .or_else(|| progress(node));
             if shows_lag(cluster, scene, focus, node.id) {
                 head.behind = best.and_then(|best| lag::entries_behind(cluster, node, best));
             }
@@ -299,6 +311,11 @@ impl Table {
         // replace the count, which may be about another entry.
         let counts = scene.joint.is_none() && focus.notes.is_empty() && !focus.hides(Sign::Counts);
         let count = counts.then(|| events::count(cluster, &nodes, &recent));
+        // A frame around a fold would not show what is compared.
+        let is_folded = |(_, index): &(NodeId, u64)| {
+            (columns.iter()).any(|column| column.is_folded() && column.indices.contains(index))
+        };
+        let comparison = comparison.filter(|compared| !is_free || !compared.cells.iter().any(is_folded));
         Self {
             columns,
             rows,
@@ -306,10 +323,14 @@ impl Table {
             count: count.flatten().filter(|_| scene.followed.is_none()),
             disks,
             hidden: focus.hidden.clone(),
-            progress_signs: ProgressSigns::of(focus),
+            progress_signs: match is_free && viewport.node.is_none() {
+                true => ProgressSigns::NextIndex,
+                false => ProgressSigns::of(focus),
+            },
             has_only_terms: term_slots.is_some(),
             answers: scene.answers.clone(),
             followed: scene.followed,
+            about: scene.about.clone(),
         }
     }
 
@@ -458,19 +479,21 @@ fn has_slow_disk(cluster: &Cluster, node: &NodeView) -> bool {
 /// The first index at which a running node has another entry than the most up-to-date log. While the client keeps
 /// writing, a node that is cut off does not count: its conflict would hide all new entries until the cut heals.
 fn conflict_to_show(cluster: &Cluster, nodes: &[NodeView], best: &NodeView) -> Option<u64> {
-    let can_be_repaired = |node: &NodeView| {
-        let ends = [Some(node.id), cluster.leader()];
-        let mut cuts = cluster.links().filter(|link| link.cut);
-        node.running == Running::Running
-            && cluster.configuration().is_member(node.id)
-            && !cuts.any(|link| ends.contains(&Some(link.from)) && ends.contains(&Some(link.to)))
-            && cluster.leader().is_some()
-    };
     let running = nodes.iter().filter(|node| node.running != Running::Stopped);
     let conflicts = running.filter_map(|node| {
-        lag::first_conflict(cluster, node, best).filter(|_| !cluster.is_writing() || can_be_repaired(node))
+        lag::first_conflict(cluster, node, best)
+            .filter(|_| !cluster.is_writing() || can_be_repaired(cluster, node))
     });
     conflicts.min()
+}
+
+fn can_be_repaired(cluster: &Cluster, node: &NodeView) -> bool {
+    let ends = [Some(node.id), cluster.leader()];
+    let mut cuts = cluster.links().filter(|link| link.cut);
+    node.running == Running::Running
+        && cluster.configuration().is_member(node.id)
+        && !cuts.any(|link| ends.contains(&Some(link.from)) && ends.contains(&Some(link.to)))
+        && cluster.leader().is_some()
 }
 
 /// A lesson that directs the eye shows lag only with traffic. Notes and violations need the label's place.
@@ -500,6 +523,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
         island: island.unwrap_or(0),
         term: status.term.0,
         leads: status.role == Role::Leader && !stopped,
+        is_you: scene.you == Some(node.id),
         stopped,
         snapshot: (status.snapshot.map_or(base, |last| last.index.0.max(base)), base),
         durable: durable(cluster, node).0,
@@ -603,6 +627,7 @@ impl CellSource<'_> {
         };
         Some(Cell {
             mark,
+            recedes: Some(entry.id.index) < self.scene.about.first_entry,
             meaning,
             kind: column.kind,
             unflushed: is_claimed
@@ -683,6 +708,7 @@ impl Cell {
             serial: None,
             title: String::new(),
             mark: None,
+            recedes: false,
         }
     }
 }

@@ -126,6 +126,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
         term => crate::i18n::term(term.into()),
     };
     let head = RowHeader {
+        is_you: false,
         node,
         name: letter(node),
         label: None,

@@ -19,6 +19,7 @@ pub struct Areas {
     pub has_form: bool,
     /// True if it leaves room for the switch "keep writing".
     pub has_switch: bool,
+    pub has_second_client: bool,
 }
 
 /// What the page puts on the stage, besides its [`Insets`].
@@ -81,6 +82,7 @@ impl Areas {
                 board: Rect::new(split + 1.8 * MARGIN, MARGIN / 2.0, size.width - MARGIN, bottom),
                 has_form,
                 has_switch,
+                has_second_client: false,
             };
         }
         let is_low = size.width >= LOW_STAGE.width && size.height < LOW_STAGE.height;
@@ -91,6 +93,7 @@ impl Areas {
                 board: Rect::new(split + MARGIN, free.top, size.width - edge, free.bottom),
                 has_form,
                 has_switch,
+                has_second_client: false,
             };
         }
         let wanted = Grid::height_for(count).max(free.height() * 0.38);
@@ -103,6 +106,7 @@ impl Areas {
             board: Rect::new(MARGIN, split, size.width - MARGIN, free.bottom),
             has_form,
             has_switch,
+            has_second_client: false,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The corner of the network that belongs to the client.
+//! The corners of the network that belong to the clients.
 
 use crate::stage::layout::plan::Plan;
 use crate::stage::layout::{Areas, GAP, LabelDetail, MARGIN};
@@ -25,6 +25,17 @@ pub(super) enum Clearance {
     BesideLabel,
     BesideForm,
     BesideLabelBelowBody,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ClientPlace {
+    /// The rounded box.
+    pub body: Rect,
+    pub label: Rect,
+    /// Where its line begins.
+    pub corner: Point,
+    /// Where its messages begin: clear of its controls, which would hide them.
+    pub port: Point,
 }
 
 pub(super) struct Corner {
@@ -121,6 +132,44 @@ impl Corner {
         );
         if self.label.width() <= 0.0 && network.holds(label) {
             self.label = label;
+        }
+    }
+
+    /// Places a second client next to the last island: at the upper right, or below stacked islands. Takes its room
+    /// from `area` if the network `is_split`. A ring usually leaves that corner free.
+    pub(super) fn second_client(&self, plan: Plan, area: &mut Rect, is_split: bool) -> ClientPlace {
+        let font = plan.font();
+        let size = Size::new(font * 7.0, self.body.height());
+        let (words, mut left) = (
+            Size::new(font * 7.6, font + 2.0),
+            area.right - MARGIN - font * 7.6,
+        );
+        if is_split && plan.stacked {
+            area.bottom -= size.height + GAP;
+            let body = rect(left - words.width, area.bottom + GAP, size);
+            let port = Point::new(body.centre().x, body.top);
+            let label = rect(body.right + GAP, body.centre().y - font * 0.65, words);
+            return ClientPlace {
+                body,
+                label,
+                corner: port,
+                port,
+            };
+        }
+        if let Some(switch) = self.switch.filter(|switch| switch.right > left) {
+            left = switch.left - size.width - GAP;
+        }
+        let body = rect(left, self.body.top, size);
+        let label = rect(left + GAP, body.bottom + 2.0, words);
+        if is_split {
+            area.top = area.top.max(label.bottom + 2.0);
+        }
+        let port = Point::new(body.left + GAP / 2.0, body.bottom - GAP);
+        ClientPlace {
+            body,
+            label,
+            corner: port,
+            port,
         }
     }
 

@@ -98,7 +98,14 @@ impl Layout {
             let (a, b) = (one.bounds, other.bounds);
             if a.right <= b.left {
                 let x = f64::midpoint(a.right, b.left);
-                (Point::new(x, a.top), Point::new(x, a.bottom))
+                // The wall also stands between two clients, unless their controls are in its way.
+                let first = [Some(self.client.label), self.form, self.switch];
+                let is_free = first.into_iter().flatten().all(|part| part.right < x);
+                let second = (self.second_client).filter(|second| is_free && second.body.left > x);
+                (
+                    Point::new(x, second.map_or(a.top, |second| second.body.top)),
+                    Point::new(x, a.bottom),
+                )
             } else {
                 let y = f64::midpoint(a.bottom, b.top);
                 (Point::new(a.left, y), Point::new(a.right, y))

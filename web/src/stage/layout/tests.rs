@@ -125,9 +125,12 @@ fn line_of_the_client_goes_around_the_other_nodes() {
     for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE] {
         for groups in [vec![], vec![vec![0, 1], vec![2, 3, 4]]] {
             let layout = layout(5, window, &groups);
-            let (port, centres) = (layout.client_port(), layout.nodes.iter().map(|node| node.centre));
+            let (port, centres) = (
+                layout.client_place(false).port,
+                layout.nodes.iter().map(|node| node.centre),
+            );
             for end in centres.clone() {
-                let bend = layout.client_bend(end).unwrap_or(port);
+                let bend = layout.client_bend(port, end).unwrap_or(port);
                 for other in centres.clone().filter(|other| *other != end) {
                     let distance = |from, to| other.distance(other.nearest_on(from, to));
                     assert!(

@@ -5,10 +5,11 @@ use raft_lab::Lab;
 use raft_lab::modes::drawing::{AbsenceReason, Messages};
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
+use raft_lab::story::about::About;
 use raft_lab::story::caption::has_other_quorum;
 use raft_lab::topology::islands::islands;
 use raft_lab::topology::membership::retired;
-use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, Record, Run, Violation};
+use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, PacketKind, Record, Run, Violation};
 
 /// Wall time in which a lost message or an overwritten entry fades out.
 const FADE_MICROS: u64 = 900_000;
@@ -39,7 +40,7 @@ impl Scene {
     pub fn of(lab: &Lab, motion: Motion) -> Self {
         let mut scene = Self::of_run(lab, lab.run(), motion);
         let drawing = lab.drawing();
-        (scene.answers, scene.followed) = (drawing.answers, drawing.followed);
+        (scene.answers, scene.followed, scene.you) = (drawing.answers, drawing.followed, drawing.you);
         if let Messages::Only(shown) = drawing.messages {
             scene.fade = Micros::ZERO;
             scene.messages.retain(|message| Some(message.name) == shown);
@@ -60,12 +61,23 @@ impl Scene {
         scene
     }
 
+    /// Lets recede what the story's caption is not about. A lesson and a table of logs direct the eye themselves.
+    pub fn emphasise(&mut self, about: &About, lab: &Lab) {
+        if !lab.is_in_lesson() && lab.cluster().given().is_none() {
+            self.about.clone_from(about);
+        }
+    }
+
     /// The scene of any run, at the speed of the lab.
     pub fn of_run(lab: &Lab, run: &Run, motion: Motion) -> Self {
         let (cluster, speed) = (run.cluster(), lab.speed());
         let fade = Micros(lab.playback().span_of(FADE_MICROS).0.max(10_000));
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
-        scene.client = ClientMark::current(cluster);
+        (scene.client, scene.second_client) = (ClientMark::current(cluster), ClientMark::second(cluster));
+        scene.client_side = cluster.client_side().first().copied();
+        for message in &mut scene.messages {
+            message.is_of_second_client = matches!(message.kind, PacketKind::Request(id) | PacketKind::Answer(id) if Some(id) == cluster.second_client());
+        }
         scene.retired = retired(run);
         for island in &mut scene.islands {
             island.has_other_quorum = has_other_quorum(cluster);

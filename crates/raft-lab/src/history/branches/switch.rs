@@ -15,6 +15,8 @@ pub(crate) struct Acted {
     pub(crate) left_branch: Option<BranchId>,
     /// `true` if the action has turned the replay of a real cluster into a simulation.
     pub(crate) has_left_replay: bool,
+    /// `true` if the page has switched pre-vote and check-quorum before this cut.
+    pub(crate) has_switched_rules: bool,
     /// The name of a branch that was deleted to make room.
     pub(crate) evicted: Option<String>,
 }
@@ -31,7 +33,7 @@ impl History {
         let has_left_replay = self.cluster().follows_tapes();
         let stays = !self.run.is_at_end() || has_left_replay;
         let old = stays.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
-        let event = default_run::act(&mut self.run, action)?;
+        let event = default_run::act(&mut self.run, action, self.keeps_rules)?;
         let evicted = old.and_then(|old| self.fork(old, at));
         self.restart_comparison();
         Ok(Acted {
@@ -39,6 +41,7 @@ impl History {
             before,
             left_branch: stays.then_some(branch),
             has_left_replay,
+            has_switched_rules: self.run.place().actions > before.actions + 1,
             evicted,
         })
     }

@@ -2,72 +2,14 @@
 //!
 //! All of it follows from the run, whether the visitor has acted or the page.
 
-use crate::conditions::{past_actions, split, starts_writing};
+use crate::conditions::past_actions;
 use crate::i18n::Text;
-use crate::modes::opening::script::{OpeningScript, Step, event_time, example};
+use crate::modes::faults::{Fault, Patience, Undo, has_cut_leader, is_unharmed};
+use crate::modes::opening::script::{OpeningScript, Step, example};
 use crate::modes::opening::texts;
-use crate::topology::islands::{islands, voters_from_leader};
+use crate::topology::islands::islands;
 use crate::topology::recipient::Recipient;
-use raft_sim::{Action, Cluster, Micros, NodeId, Observed, Run, Running};
-
-/// How long a fault or a recovery is watched before the next step.
-#[derive(Clone, Copy)]
-pub(super) struct Patience {
-    fault: Micros,
-    /// The writes that must be confirmed during a fault, if any can be.
-    writes: usize,
-    /// Also for a fault that leaves no majority, since nothing happens then.
-    recovery: Micros,
-}
-
-impl Patience {
-    /// Until the visitor is invited. A follower's timer has then run out.
-    const VISITOR: Self = Self {
-        fault: Micros::from_millis(500),
-        writes: 2,
-        recovery: Micros::from_millis(250),
-    };
-    /// Until the page acts for someone who only watches.
-    pub(super) const PAGE: Self = Self {
-        fault: Micros::from_millis(700),
-        writes: 3,
-        recovery: Micros::from_millis(500),
-    };
-
-    /// Returns `true` once the present fault has shown its cost, or the cluster has recovered from the last one.
-    pub(super) fn is_over(self, run: &Run) -> bool {
-        let cluster = run.cluster();
-        let is_change = |action: &Action| !matches!(action, Action::Submit { .. }) && !starts_writing(action);
-        let Some(last) = past_actions(run).iter().rfind(|done| is_change(&done.action)) else {
-            return cluster.leader().is_some();
-        };
-        let (since, waited) = (last.stamp.at, event_time(cluster).since(last.stamp.at));
-        let writes = cluster
-            .submissions()
-            .filter(|write| write.since >= since && write.state.is_settled());
-        let writes = writes.count();
-        if Undo::of(run).is_none() {
-            return waited >= self.recovery
-                && has_recovered(cluster)
-                && (writes > 0 || !cluster.is_writing());
-        }
-        let (running, majority) = cluster.running_and_majority();
-        if running < majority {
-            return waited >= self.recovery;
-        }
-        let expects_writes = cluster.is_writing() && waited.0 < 3 * self.fault.0;
-        waited >= self.fault && (writes >= self.writes || !expects_writes)
-    }
-}
-
-fn has_recovered(cluster: &Cluster) -> bool {
-    let last_term = |node| Some(cluster.node(node)?.status.last.term);
-    (cluster.leader()).is_some_and(|leader| {
-        cluster
-            .node_ids()
-            .all(|node| last_term(node) == last_term(leader))
-    })
-}
+use raft_sim::{Action, Run};
 
 /// The invitations, in the order in which they appear.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,31 +30,15 @@ impl Invitation {
         Self::SendCommand,
     ];
 
+    pub(super) fn fault(self) -> Option<Fault> {
+        Fault::ALL.get(self as usize).copied()
+    }
+
     /// Returns what the invitation's button does. A fault needs a leader.
     pub fn actions(self, run: &Run) -> Vec<Action> {
-        let cluster = run.cluster();
-        let voters = voters_from_leader(cluster);
-        let stop = |count| {
-            voters
-                .iter()
-                .take(count)
-                .map(|&node| Action::Stop { node })
-                .collect()
-        };
-        match (self, &voters[..]) {
-            (Self::SendCommand, _) => vec![example(run, Recipient::Leader.node(cluster))],
-            _ if cluster.leader().is_none() => Vec::new(),
-            (Self::StopLeader, _) => stop(1),
-            (Self::StopThree, _) => stop(3),
-            // This link crosses the ring, so it is the easiest to see.
-            (Self::CutLink, &[leader, _, across, ..]) => {
-                let (a, b) = (leader.min(across), leader.max(across));
-                vec![Action::CutBoth { a, b }]
-            }
-            (Self::CutLink, _) => Vec::new(),
-            (Self::SplitNetwork, _) => vec![Action::Partition {
-                groups: vec![split::first_side(cluster)],
-            }],
+        match self.fault() {
+            Some(fault) => fault.actions(run.cluster()),
+            None => vec![example(run, Recipient::Leader.node(run.cluster()))],
         }
     }
 
@@ -134,40 +60,14 @@ impl Invitation {
                     stopped -= 1;
                     continue;
                 }
-                Action::Cut { .. } | Action::CutBoth { .. } => Self::CutLink,
+                _ if has_cut_leader(past, run) => Self::CutLink,
                 Action::Partition { .. } => Self::SplitNetwork,
-                Action::Submit { .. } if !script.has_performed(past) => Self::SendCommand,
+                Action::Submit { .. } if !script.page.contain(past) => Self::SendCommand,
                 _ => continue,
             };
             done[accepted as usize] = true;
         }
         done.iter().take_while(|done| **done).count()
-    }
-}
-
-/// The end of all present faults.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Undo {
-    pub heals: bool,
-    pub restarts: Vec<NodeId>,
-}
-
-impl Undo {
-    pub(super) fn of(run: &Run) -> Option<Self> {
-        let cluster = run.cluster();
-        let heals = cluster.links().any(|link| link.cut);
-        let mut restarts: Vec<_> = cluster.node_ids().collect();
-        restarts.retain(|node| cluster.running(*node) == Some(Running::Stopped));
-        (heals || !restarts.is_empty()).then_some(Self { heals, restarts })
-    }
-
-    pub fn actions(&self) -> Vec<Action> {
-        let restarts = self.restarts.iter().map(|&node| Action::Restart { node });
-        self.heals
-            .then_some(Action::MendAll)
-            .into_iter()
-            .chain(restarts)
-            .collect()
     }
 }
 
@@ -179,9 +79,27 @@ pub struct Invitations {
     /// The invitation whose button is shown, and what it does. It does nothing while its story is being told.
     pub button: Option<(Invitation, Vec<Action>)>,
     pub undo: Option<Undo>,
+    /// The explanation of a sign in the picture.
+    pub sign: Option<Text>,
 }
 
 impl Invitations {
+    /// Returns the invitation that waits for the visitor, unless they are asked to undo a fault.
+    pub fn open(&self) -> Option<Invitation> {
+        let (invitation, actions) = self.button.as_ref()?;
+        (!actions.is_empty()).then_some(*invitation)
+    }
+
+    /// Returns `true` if the visitor is asked for one thing. After the last invitation, they have a choice.
+    pub fn is_asking(&self) -> bool {
+        self.says.is_some_and(|says| says != texts::WHAT_NEXT)
+    }
+
+    /// Returns the end of the present faults, if the visitor is asked for it.
+    pub fn asked_undo(&self) -> Option<&Undo> {
+        (self.undo.as_ref()).filter(|_| self.is_asking() && self.says != self.open().map(texts::invitation))
+    }
+
     pub(super) fn of(script: &OpeningScript, run: &Run) -> Self {
         if let Some(number) = script.step(run).and_then(Step::number) {
             return Self {
@@ -191,7 +109,9 @@ impl Invitations {
         }
         let (progress, undo) = (Invitation::progress(script, run), Undo::of(run));
         let is_due = Patience::VISITOR.is_over(run);
-        let (says, invitation, is_open) = match (Invitation::ALL.get(progress), &undo) {
+        // A cut between followers has no story to wait for.
+        let fault = undo.as_ref().filter(|_| !is_unharmed(run.cluster()));
+        let (says, invitation, is_open) = match (Invitation::ALL.get(progress), fault) {
             (Some(next), None) if is_due => (Some(texts::invitation(*next)), *next, true),
             (next, _) => {
                 let is_split = !islands(run).is_empty();
@@ -208,10 +128,10 @@ impl Invitations {
             Vec::new()
         };
         Self {
-            sentence: None,
             says,
             button: Some((invitation, actions)),
             undo,
+            ..Self::default()
         }
     }
 }

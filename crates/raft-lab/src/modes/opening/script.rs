@@ -2,15 +2,17 @@
 //!
 //! What the script does and says follows from the state of the run, so it does not matter how time advances.
 
-use crate::conditions::{START_WRITING, default_run, is_cut, past_actions, split, starts_writing};
-use crate::modes::opening::invitations::{Invitation, Patience, Undo};
+use crate::EVENTS_PER_FRAME_MAX;
+use crate::conditions::split::has_write_in_flight;
+use crate::conditions::{START_WRITING, default_run, is_cut, past_actions, starts_writing};
+use crate::modes::faults::{Fault, PageActions, Patience, Undo, event_time};
+use crate::modes::opening::invitations::Invitation;
 use crate::modes::opening::texts;
 use crate::playback::pace::Script;
 use crate::story::caption::Caption;
 use crate::topology::islands::is_replicating;
 use raft_sim::{
-    Action, Cluster, EventKind, Instant, MessageKind, Micros, NodeId, Observed, PacketKind, Role, Run,
-    Running, Stamped,
+    Action, Cluster, Instant, MessageKind, Micros, NodeId, Observed, PacketKind, Role, Run, Running,
 };
 
 /// Leaves time for a round of heartbeats before the first write.
@@ -68,18 +70,35 @@ impl Step {
 pub(super) struct OpeningScript {
     /// A first-time visitor also gets the captions, and the faults if they only watch.
     pub(super) newcomer: bool,
-    /// The actions of the script, in every branch.
-    performed: Vec<Stamped>,
+    pub(super) page: PageActions,
 }
 
 impl OpeningScript {
-    /// Returns `true` if the run contains nothing but the script.
-    pub(super) fn is_untouched(&self, run: &Run) -> bool {
-        run.actions().iter().all(|done| self.has_performed(done))
+    /// Returns the script of a run that was stored, and so does not say which actions were the page's.
+    pub(super) fn of_stored(run: &Run) -> Self {
+        let (mut script, mut again) = (Self::default(), default_run::start());
+        script.newcomer = true;
+        for done in run.actions() {
+            script.advance(&mut again, done.stamp.at, EVENTS_PER_FRAME_MAX);
+            if !script.page.contain(done) {
+                break;
+            }
+        }
+        script
     }
 
-    pub(super) fn has_performed(&self, action: &Stamped) -> bool {
-        self.performed.contains(action)
+    /// Returns `true` if the run contains nothing but the script.
+    pub(super) fn is_untouched(&self, run: &Run) -> bool {
+        run.actions().iter().all(|done| self.page.contain(done))
+    }
+
+    /// Returns `true` if the script would have caused a fault by now, had the visitor not asked for the full page.
+    pub(super) fn has_missed_its_turn(&self, run: &Run) -> bool {
+        let is_late = |at: Instant| event_time(run.cluster()) > at.plus(FAILURE_AFTER);
+        !self.newcomer
+            && self.is_untouched(run)
+            && (run.actions().last())
+                .is_some_and(|last| starts_writing(&last.action) && is_late(last.stamp.at))
     }
 
     fn due(&self, run: &Run) -> Option<Vec<Action>> {
@@ -97,35 +116,30 @@ impl OpeningScript {
         if let Some(undo) = Undo::of(run) {
             return Patience::PAGE.is_over(run).then(|| undo.actions());
         }
-        let next = *Invitation::ALL.get(Invitation::progress(self, run))?;
+        let next = Invitation::ALL.get(Invitation::progress(self, run))?.fault()?;
         let is_due = match next {
-            Invitation::StopLeader => now >= last.stamp.at.plus(FAILURE_AFTER),
-            Invitation::SendCommand => false,
-            // Between two writes, the next one is certain to meet the fault.
-            _ => Patience::PAGE.is_over(run) && !is_replicating(cluster),
+            Fault::StopLeader => now >= last.stamp.at.plus(FAILURE_AFTER),
+            _ => Patience::PAGE.is_over(run) && !has_write_in_flight(cluster),
         };
-        is_due.then(|| match next {
-            Invitation::SplitNetwork => vec![Action::Partition {
-                groups: vec![split::quickest_side(run)],
-            }],
-            _ => next.actions(run),
-        })
+        is_due.then(|| self.page.to_cause(next, run))
     }
 
     /// Returns the step that the run is in. Once the visitor has acted or a link was cut, the story takes over,
-    /// unless most nodes are stopped.
+    /// unless it has just stopped most nodes.
     pub(super) fn step(&self, run: &Run) -> Option<Step> {
         let cluster = run.cluster();
         let is_stopped = |node: &NodeId| cluster.running(*node) == Some(Running::Stopped);
+        let past = past_actions(run);
+        let is_untouched = past.iter().all(|done| self.page.contain(done));
         if cluster.node_ids().filter(is_stopped).count() >= 3 {
-            return Some(if self.is_untouched(run) {
+            let is_after_stop = matches!(past.last()?.action, Action::Stop { .. });
+            return is_after_stop.then_some(if is_untouched {
                 Step::StoppedThree
             } else {
                 Step::TooFew
             });
         }
-        let past = past_actions(run);
-        if !self.is_untouched(run) || past.iter().any(|done| is_cut(&done.action)) {
+        if !is_untouched || past.iter().any(|done| is_cut(&done.action)) {
             return None;
         }
         let Some(last) = past.last() else {
@@ -160,24 +174,10 @@ impl OpeningScript {
 impl Script for OpeningScript {
     /// Never acts in the past, which would discard the future.
     fn act(&mut self, run: &mut Run) {
-        let before = run.actions().len();
         if run.is_at_end()
             && let Some(actions) = self.due(run)
         {
-            for action in actions {
-                drop(default_run::act(run, action));
-            }
-            self.performed.extend_from_slice(&run.actions()[before..]);
-        }
-    }
-
-    fn advance(&mut self, run: &mut Run, to: Instant, events_max: u64) {
-        for _ in 0..events_max {
-            self.act(run);
-            if run.next_at().is_none_or(|at| at > to) {
-                return run.advance_to(to);
-            }
-            run.step_event();
+            self.page.perform(run, actions);
         }
     }
 
@@ -192,22 +192,8 @@ impl Script for OpeningScript {
                 ..Caption::default()
             };
         }
-        let record = story.event.and_then(|event| run.cluster().journal().get(event));
-        let says = match record.map(|record| &record.what) {
-            Some(EventKind::Acted(action)) if self.is_untouched(run) => texts::by_page(action),
-            _ => None,
-        };
-        Caption {
-            says: says.unwrap_or(story.says),
-            ..story
-        }
+        self.page.credit(run, story)
     }
-}
-
-/// The time of the latest event. Not the clock, which stands wherever a frame has ended.
-pub(super) fn event_time(cluster: &Cluster) -> Instant {
-    let last = cluster.journal().iter().next_back();
-    last.map_or(Instant::ZERO, |record| record.at)
 }
 
 /// Returns the action that writes the next value of `x`.

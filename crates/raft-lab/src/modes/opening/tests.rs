@@ -1,9 +1,12 @@
 //! Tests of the opening, played frame by frame as the page does.
 
-mod captions;
+mod audience;
+mod free_visits;
 mod links;
 mod one_fault;
 mod pace;
+mod place;
+mod reader;
 mod script;
 mod whole_visits;
 
@@ -25,13 +28,12 @@ fn first_visit(speed: Speed) -> Lab {
 }
 
 fn invitations(lab: &Lab) -> Invitations {
-    lab.modes().opening.invitations(lab.history())
+    lab.invitations()
 }
 
 /// The invitation that waits for the visitor.
 fn open_invitation(lab: &Lab) -> Option<Invitation> {
-    let (invitation, actions) = invitations(lab).button?;
-    (!actions.is_empty()).then_some(invitation)
+    lab.invitations().open()
 }
 
 fn frame(lab: &mut Lab) {
@@ -50,7 +52,14 @@ fn play_until(lab: &mut Lab, done: impl Fn(&Lab) -> bool) -> f64 {
 }
 
 fn press_right(lab: &mut Lab) {
-    if !lab.change(|parts, modes| modes.opening.next_sentence(parts)) {
+    if lab.is_in_opening() {
+        lab.next_sentence();
+    } else {
         lab.step();
     }
+}
+
+fn links() -> Vec<(NodeId, NodeId)> {
+    let pairs = NODES.into_iter().flat_map(|a| NODES.map(|b| (a, b)));
+    pairs.filter(|(a, b)| a < b).collect()
 }

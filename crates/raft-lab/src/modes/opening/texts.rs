@@ -1,10 +1,12 @@
 //! The captions of the opening.
 
-use super::invitations::{Invitation, Undo};
+use super::invitations::Invitation;
 use super::script::Step;
+use super::signs::Sign;
 use crate::i18n::Text;
+use crate::modes::faults::Undo;
 use crate::say;
-use raft_sim::{Action, letter};
+use raft_sim::letter;
 
 fn first_step() -> (String, String) {
     (
@@ -172,27 +174,41 @@ pub(super) fn step(step: Step) -> (String, String) {
     }
 }
 
-/// Returns the sentence for a later action of the script.
-pub(super) fn by_page(action: &Action) -> Option<String> {
-    Some(match action {
-        Action::CutBoth { .. } => say!(
-            "This page has cut a link.",
-            "Diese Seite hat eine Verbindung getrennt."
+pub(super) const fn sign(sign: Sign) -> Text {
+    match sign {
+        Sign::Rules => Text::new(
+            "From now on, a node asks before it starts an election (pre-vote), and a cut-off leader stays (no check-quorum).",
+            "Ab jetzt fragt ein Knoten, bevor er eine Wahl startet (Vorabstimmung), und ein abgetrennter Leader bleibt (kein Check-Quorum).",
         ),
-        Action::Partition { .. } => say!(
-            "This page has split the network.",
-            "Diese Seite hat das Netz getrennt."
+        Sign::Timers => Text::new(
+            "Each ring is a timer. When it runs out, its node asks for votes.",
+            "Jeder Ring ist ein Timer. Läuft er ab, bittet sein Knoten um Stimmen.",
         ),
-        Action::MendAll => say!(
-            "This page has healed all links.",
-            "Diese Seite hat alles wieder verbunden."
+        Sign::Heartbeats => Text::new(
+            "The small dots are the leader's heartbeats. Each refills a timer.",
+            "Die kleinen Punkte sind Heartbeats des Leaders. Jeder füllt einen Timer auf.",
         ),
-        Action::Restart { .. } => say!(
-            "This page has restarted the nodes.",
-            "Diese Seite hat die Knoten neu gestartet."
+        Sign::Dashes => Text::new(
+            "A dashed entry can still be lost. It is committed once the leader knows that a majority has it.",
+            "Ein gestrichelter Eintrag kann noch verloren gehen. Er ist committet, sobald der Leader eine Mehrheit zählt.",
         ),
-        _ => return None,
-    })
+        Sign::SlowMotion => Text::new(
+            "This is slow motion: a message really takes a fiftieth of a second.",
+            "Das ist Zeitlupe: Eine Nachricht braucht in Wahrheit eine fünfzigstel Sekunde.",
+        ),
+        Sign::State => Text::new(
+            "“state” is what a node gets by applying its committed entries in order.",
+            "Der „Zustand“ entsteht, wenn ein Knoten seine committeten Einträge der Reihe nach anwendet.",
+        ),
+        Sign::Pale => Text::new(
+            "A pale entry is committed, but its node has not heard that yet.",
+            "Ein blasser Eintrag ist committet, aber sein Knoten weiß das noch nicht.",
+        ),
+        Sign::Fold => Text::new(
+            "In a long log, one gray cell stands for the older entries.",
+            "In einem langen Log steht eine graue Zelle für die älteren Einträge.",
+        ),
+    }
 }
 
 pub(super) const fn undo(undo: &Undo, is_split: bool) -> Text {
@@ -235,4 +251,9 @@ pub(super) const fn invitation(invitation: Invitation) -> Text {
 pub(super) const WHAT_NEXT: Text = Text::new(
     "Send another, or take the tour.",
     "Sende noch einen, oder starte die Tour.",
+);
+
+pub(crate) const RUN_KEPT: Text = Text::new(
+    "This is the opening. Your run is kept.",
+    "Das ist die Einführung. Dein Lauf bleibt erhalten.",
 );

@@ -1,24 +1,30 @@
-//! The caption of a cluster that keeps committing writes without any news.
+//! The caption of a cluster that has had no news for a while.
 
-use super::{Caption, WRITES_UNTIL_CALM, older_leader, texts};
+use super::{Caption, WRITES_UNTIL_CALM, leaders, texts};
+use crate::story::about::About;
 use crate::story::entry::{is_bookkeeping, short_content};
-use raft_sim::{Cluster, Index, NodeId, Observed, Running};
+use crate::topology::reach::Reach;
+use raft_sim::{Cluster, Index, Micros, NodeId, Observed, Running};
 
 /// The number of routine writes after which the caption turns from a fault to the followers that pay for it.
 const WRITES_UNTIL_LAG: u32 = 2;
 
-/// Returns the caption that replaces the last news, `writes` routine writes after it.
-pub(super) fn caption(cluster: &Cluster, writes: u32) -> Option<Caption> {
-    if writes < WRITES_UNTIL_LAG || !cluster.is_writing() || cluster.violations().next().is_some() {
-        return None;
+/// The time without news after which the caption turns to the leaders of older terms.
+const QUIET_UNTIL_LEADERS: Micros = Micros::from_millis(150);
+
+/// Returns the caption that replaces the last news, `writes` routine writes and the time `quiet` after it.
+pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> Option<Caption> {
+    let leader = cluster
+        .leader()
+        .filter(|_| cluster.violations().next().is_none())?;
+    let mut older = leaders(cluster);
+    older.retain(|node| *node != leader);
+    if !older.is_empty() {
+        let is_due = quiet >= Some(QUIET_UNTIL_LEADERS) && !cluster.is_real();
+        return is_due.then(|| several_leaders(cluster, leader, &older)).flatten();
     }
-    let leader = cluster.leader()?;
-    if let Some((older, _)) = older_leader(cluster) {
-        return Some(Caption {
-            says: texts::two_leaders(leader),
-            why: texts::cannot_commit(older, doomed_write(cluster, older).as_deref()),
-            ..Caption::default()
-        });
+    if writes < WRITES_UNTIL_LAG || !cluster.is_writing() {
+        return None;
     }
     let behind = left_behind(cluster, leader);
     if !behind.is_empty() {
@@ -41,12 +47,41 @@ pub(super) fn caption(cluster: &Cluster, writes: u32) -> Option<Caption> {
     })
 }
 
-/// Returns the first write in a replaced leader's log that no leader has committed.
+/// Returns `None` unless the newest leader is the only one with a majority.
+fn several_leaders(cluster: &Cluster, leader: NodeId, older: &[NodeId]) -> Option<Caption> {
+    let (reach, members) = (Reach::of(cluster), cluster.configuration());
+    let has_majority = |node: &NodeId| {
+        let reached = (members.voters().iter())
+            .filter(|voter| runs(cluster, **voter) && reach.are_connected(*node, **voter));
+        reached.count() >= members.majority()
+    };
+    if !has_majority(&leader) || older.iter().any(has_majority) {
+        return None;
+    }
+    let doomed = match older {
+        [node] => doomed_write(cluster, *node),
+        _ => None,
+    };
+    let commits = older
+        .iter()
+        .filter_map(|node| Some(cluster.node(*node)?.status.commit));
+    let caption = Caption {
+        says: texts::several_leaders(older.len() + 1, leader),
+        why: texts::cannot_commit(older, doomed.as_deref()),
+        about: About::entries_from(commits.min().map(|commit| Index(commit.0 + 1))),
+        ..Caption::default()
+    };
+    Some(caption.with_caveat(cluster))
+}
+
+/// Returns the last write in a replaced leader's log that no leader has committed.
 fn doomed_write(cluster: &Cluster, leader: NodeId) -> Option<String> {
     let status = cluster.node(leader)?.status;
-    let mut open =
+    let open =
         (status.commit.0 + 1..=status.last.index.0).filter_map(|index| cluster.entry(leader, Index(index)));
-    let write = open.find(|entry| !entry.committed_by_leader && !is_bookkeeping(entry))?;
+    let write = open
+        .rev()
+        .find(|entry| !entry.committed_by_leader && !is_bookkeeping(entry))?;
     Some(short_content(&write))
 }
 

@@ -2,7 +2,7 @@
 
 use crate::i18n::Text;
 use crate::say;
-use crate::story::texts::names;
+use crate::story::texts::{names, number};
 use raft_sim::{NodeId, node_name};
 
 pub(super) const KEEPS_WRITING: Text = Text::new("The client keeps writing.", "Der Client schreibt weiter.");
@@ -29,25 +29,36 @@ pub(super) const STILL_A_MAJORITY: Text = Text::new(
     "The others are still a majority",
     "Die anderen sind noch eine Mehrheit",
 );
-pub(super) fn two_leaders(newer: NodeId) -> String {
-    let newer = node_name(newer);
+pub(super) fn several_leaders(count: usize, newest: NodeId) -> String {
+    let (count, newest) = (
+        number(u32::try_from(count).unwrap_or(u32::MAX)),
+        node_name(newest),
+    );
     say!(
-        "There are two leaders, but only {newer} can commit.",
-        "Es gibt zwei Leader, aber nur {newer} kann committen."
+        "There are {count} leaders, but only {newest} can commit.",
+        "Es gibt {count} Leader, aber nur {newest} kann committen."
     )
 }
-pub(super) fn cannot_commit(older: NodeId, write: Option<&str>) -> String {
-    let older = node_name(older);
-    match write {
-        Some(write) => say!(
-            "{older} has no majority, so its {write} stays dashed.",
-            "{older} hat keine Mehrheit, also bleibt sein {write} gestrichelt."
+pub(super) fn cannot_commit(older: &[NodeId], write: Option<&str>) -> String {
+    let who = names(older);
+    match (older, write) {
+        ([_], Some(write)) => say!(
+            "{who} has no majority, so its {write} stays dashed.",
+            "{who} hat keine Mehrheit, also bleibt sein {write} gestrichelt."
         ),
-        None => say!(
-            "{older} has no majority, and has not heard of the newer term.",
-            "{older} hat keine Mehrheit und weiß nichts vom neueren Term."
+        ([_], None) => say!(
+            "{who} has no majority, and has not heard of the newer term.",
+            "{who} hat keine Mehrheit und weiß nichts vom neueren Term."
+        ),
+        _ => say!(
+            "{who} have no majority, and have not heard of the newer term.",
+            "{who} haben keine Mehrheit und wissen nichts vom neueren Term."
         ),
     }
+}
+pub fn cut(a: NodeId, b: NodeId) -> String {
+    let (a, b) = (node_name(a), node_name(b));
+    say!("Cut {a}\u{2013}{b}", "{a}\u{2013}{b} trennen")
 }
 pub const TAKE_OFF_STAGE: Text = Text::new("Take it off the stage", "Von der Bühne nehmen");
 pub(super) const RESTLESS: Text = Text::new("The leader keeps changing.", "Der Leader wechselt ständig.");

@@ -3,10 +3,12 @@
 
 mod texts;
 
+use super::consequence::Consequence;
 use super::network::Network;
-use super::{Effect, LineContent};
+use super::{Effect, Fact, LineContent};
 use crate::conditions::rule::Rule;
 use crate::conditions::{sets_conditions, starts_writing};
+use crate::story::about::About;
 use crate::story::texts::{TIMERS, YOU};
 use raft_sim::{Action, EventKind, Instant, Micros, NodeId, Record, Term};
 
@@ -30,6 +32,8 @@ pub(super) struct UserAction {
     sides: Vec<Vec<NodeId>>,
     /// The term in which the stopped node was leader, if it was leader.
     leader_term: Option<Term>,
+    /// What follows from the latest action in this line.
+    consequence: Option<Consequence>,
     is_by_user: bool,
     explains_timers: bool,
     over: bool,
@@ -54,7 +58,7 @@ impl UserAction {
     pub(super) fn of(at: Instant, action: &Action, is_by_user: bool, network: &Network) -> Option<Self> {
         let leader_term = match action {
             // The first only tells the simulator to check liveness. `Traffic` tells the others.
-            Action::AwaitLife { .. } | Action::StopWriting => return None,
+            Action::AwaitLife { .. } | Action::StopWriting | Action::SplitClients => return None,
             _ if starts_writing(action) => return None,
             Action::Stop { node }
             | Action::ShutDown { node }
@@ -75,6 +79,7 @@ impl UserAction {
             targets: target(action).into_iter().collect(),
             sides,
             leader_term,
+            consequence: Consequence::of(action, network),
             is_by_user,
             explains_timers: false,
             over: false,
@@ -83,7 +88,7 @@ impl UserAction {
 
     /// Adds the hint about election timers if the action stopped a leader. Returns whether it did.
     pub(super) const fn explain_timers(&mut self) -> bool {
-        self.explains_timers = self.leader_term.is_some();
+        self.explains_timers = self.leader_term.is_some() && self.consequence.is_none();
         self.explains_timers
     }
 
@@ -121,6 +126,7 @@ impl UserAction {
         if is_same_gesture && (switches_rules || restarts) {
             (*taken, self.count) = (true, self.count + 1);
             self.other_kinds.push(action.clone());
+            self.consequence = Consequence::of(action, network);
             return Effect::MovesToTop;
         }
         let is_one_change = is_same_gesture && sets_conditions(action) && sets_conditions(&self.action);
@@ -162,6 +168,7 @@ impl UserAction {
             self.targets.push((from, to));
         }
         self.count += 1;
+        self.consequence = Consequence::of(action, network);
         if matches!(action, Action::Cut { .. } | Action::CutBoth { .. }) {
             self.sides = network.parts();
         }
@@ -174,6 +181,31 @@ impl UserAction {
     }
 
     pub(super) fn content(&self) -> LineContent {
+        let mut content = self.description();
+        let Some(consequence) = &self.consequence else {
+            return content;
+        };
+        // The usual line below a link's sentence only repeats it.
+        let is_link = matches!(
+            self.action,
+            Action::CutBoth { .. } | Action::MendBoth { .. } | Action::MendAll
+        );
+        if is_link && self.sides.len() < 2 || content.why.is_empty() {
+            content.why.clone_from(&consequence.text);
+        } else {
+            content.why += &format!(". {}", consequence.text);
+        }
+        LineContent {
+            fact: Some(Fact::Gesture),
+            about: About {
+                links_of: consequence.missed_leader,
+                ..About::default()
+            },
+            ..content
+        }
+    }
+
+    fn description(&self) -> LineContent {
         let all = std::iter::once(&self.action).chain(&self.other_kinds);
         match self.action {
             Action::Configure { .. } if self.count > 1 => return texts::rules(all),

@@ -3,11 +3,13 @@
 
 mod texts;
 
+use super::late_effect::Fault;
 use super::logs::Write;
 use super::network::Network;
 use super::{Effect, Fact, LineContent, Repair, State};
 use crate::format::with_capital;
 use crate::i18n;
+use crate::story::about::About;
 use crate::story::texts::{leads, names, was_leader};
 use raft_sim::raft::{Configuration, HaltReason, Outcome, RoleReason};
 use raft_sim::{Event, EventKind, Index, Instant, Invariant, Micros, NodeId, Record, Role, Term, Violation};
@@ -30,6 +32,9 @@ pub(super) enum ClusterEvent {
         why: RoleReason,
         /// True if it met a node that has run through several terms without a leader.
         is_disrupted: bool,
+        /// The leader of the newer term, if there is one yet.
+        successor: Option<NodeId>,
+        cause: Option<Fault>,
     },
     /// A follower drops the entries that conflict with its leader's log.
     Repair {
@@ -138,6 +143,11 @@ impl ClusterEvent {
                 why: *why,
                 is_disrupted: matches!(why, RoleReason::HigherTerm { theirs, ours, .. }
                     if theirs.0 > ours.0.saturating_add(1) && network.last_leader_term() <= *ours),
+                successor: match why {
+                    RoleReason::HigherTerm { theirs, .. } => network.leader_in(*theirs),
+                    _ => None,
+                },
+                cause: network.ended_fault.map(|ended| ended.fault),
             },
             &Event::Truncated {
                 first, last, leader, ..
@@ -304,7 +314,7 @@ impl ClusterEvent {
         match self {
             Self::Leads { node, term } => LineContent {
                 subject: names(&[*node]),
-                says: leads(*term, None),
+                says: leads(*term, &[]),
                 term: Some(*term),
                 ..content
             },
@@ -320,6 +330,10 @@ impl ClusterEvent {
                     None => texts::agree_up_to(repair.first.index.previous(), repair.follower),
                 },
                 fact: Some(Fact::Repaired(*repair)),
+                about: About {
+                    followers: vec![repair.follower],
+                    ..About::entries_from(Some(repair.first.index))
+                },
                 ..content
             },
             Self::StepsDown {
@@ -327,10 +341,12 @@ impl ClusterEvent {
                 term,
                 why,
                 is_disrupted,
+                successor,
+                cause,
             } => LineContent {
                 subject: names(&[*node]),
                 says: texts::STEPS_DOWN.into(),
-                why: texts::steps_down(*why, *is_disrupted),
+                why: texts::steps_down(*why, *is_disrupted, *successor, *cause),
                 term: Some(*term),
                 ..content
             },

@@ -4,6 +4,7 @@ mod texts;
 
 use super::network::Network;
 use super::{Effect, Fact, LineContent, State};
+use crate::story::about::About;
 use crate::story::texts::names;
 use raft_sim::raft::AppendSource;
 use raft_sim::{Event, EventKind, MessageKind, NodeId, PacketKind, Record, Term};
@@ -143,6 +144,10 @@ impl CatchUp {
             subject: names(&nodes),
             term: Some(self.term),
             fact: Some(Fact::CaughtUp),
+            about: About {
+                followers: nodes.clone(),
+                ..About::default()
+            },
             ..LineContent::default()
         };
         if !self.is_over() {

@@ -5,12 +5,13 @@ pub(super) mod texts;
 
 use super::network::Network;
 use super::{Disks, Effect, Fact, Line, LineContent, State};
+use crate::story::about::About;
 use crate::story::texts::{CLIENT, gets_no_answer, names};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Outcome};
 use raft_sim::{
-    Action, AskReason, Event, EventId, EventKind, LogId, MessageKind, NodeId, PacketKind, Record, Role,
-    SubmissionId, Term,
+    Action, AskReason, Event, EventId, EventKind, Index, LogId, MessageKind, NodeId, PacketKind, Record,
+    Role, SubmissionId, Term,
 };
 use std::rc::Rc;
 
@@ -29,6 +30,10 @@ pub(super) struct Command {
     /// The short form that the stage shows: "x=5", "x+2".
     name: String,
     reads: bool,
+    /// True if a second client has sent it, on the small side of a split.
+    is_second: bool,
+    /// The index of its latest entry.
+    index: Option<Index>,
     /// The node to which the client last sent the request.
     node: NodeId,
     /// The reason for the latest retry, if there was one.
@@ -112,12 +117,14 @@ impl Command {
             submission,
             node,
             command,
+            why,
             ..
         } = &record.what
         else {
             return None;
         };
         let asked = Self {
+            is_second: *why == AskReason::SecondClient,
             submission: Some(*submission),
             ..Self::new(command, *node)
         };
@@ -136,6 +143,8 @@ impl Command {
                 .map_or_else(|| written.trim().to_owned(), ToString::to_string),
             name: texts::command(ask.as_ref(), written),
             reads: matches!(ask, Some(ClientRequest::Get { .. })),
+            is_second: false,
+            index: None,
             node,
             again: None,
             answer: None,
@@ -310,7 +319,7 @@ impl Command {
                 self.asked_leader.retain(|node| *node != from);
             }
             EventKind::Accepted { entry, .. } => {
-                self.lost = None;
+                (self.lost, self.index) = (None, Some(entry.index));
                 self.entries.push(Entry::of(*entry, from));
                 return Effect::MovesToTop;
             }
@@ -321,7 +330,14 @@ impl Command {
                 }
             }
             EventKind::Answered { .. } => self.is_acknowledged = true,
-            EventKind::Unknown { .. } => self.end = Some(End::Unknown),
+            EventKind::Unknown { .. } => {
+                // The story knows more than a second client that gives up.
+                if let Some(term) = self.lost.filter(|_| self.is_second) {
+                    self.end = Some(End::Lost { term });
+                    return Effect::StaysInPlace;
+                }
+                self.end = Some(End::Unknown);
+            }
             EventKind::ReadAnswered { answer, .. } => {
                 self.end = Some(End::Read {
                     from: self.answered_by.unwrap_or(self.node),
@@ -355,12 +371,21 @@ impl Command {
                 self.entries.clear();
                 Effect::MovesToTop
             }
+            // The new leader and its own write are the news of a split.
+            _ if self.is_second => Effect::StaysInPlace,
             _ if !was_replaced && self.entries.iter().all(|entry| entry.replaced) => Effect::MovesToTop,
             _ => Effect::StaysInPlace,
         }
     }
 
     pub(super) fn content(&self, network: &Network) -> LineContent {
+        LineContent {
+            about: About::entries_from(self.index),
+            ..self.progress(network)
+        }
+    }
+
+    fn progress(&self, network: &Network) -> LineContent {
         if let Some(end) = &self.end {
             return self.ended(end, network);
         }
@@ -371,6 +396,19 @@ impl Command {
             return LineContent {
                 why: texts::NO_OUTCOME.into(),
                 ..self.ended(&End::Unknown, network)
+            };
+        }
+        if self.is_second
+            && network.leads(self.node).is_some()
+            && network.runs(self.node)
+            && !network.reaches_majority(self.node)
+        {
+            return LineContent {
+                subject: texts::SECOND_CLIENT.into(),
+                says: texts::sends(&self.name, self.node),
+                why: texts::too_few_can_store(&network.reach(self.node), network.needed()),
+                state: State::Stuck,
+                ..LineContent::default()
             };
         }
         match self.entries.iter().rev().find(|entry| !entry.is_lost(network)) {
@@ -404,14 +442,19 @@ impl Command {
             End::Lost { term } => LineContent {
                 says: texts::LOST.into(),
                 fact: (!self.is_acknowledged).then_some(Fact::NeverCommitted),
-                why: if self.is_acknowledged {
-                    texts::LOST_DESPITE_ANSWER
-                } else {
-                    texts::NEVER_COMMITTED
-                }
-                .into(),
+                why: match (self.is_acknowledged, self.is_second) {
+                    (true, _) => texts::LOST_DESPITE_ANSWER.into(),
+                    (false, true) => texts::nobody_was_promised(&self.name),
+                    (false, false) => texts::NEVER_COMMITTED.into(),
+                },
                 term: Some(*term),
                 state: State::Bad,
+                ..content
+            },
+            End::Unknown if self.is_second => LineContent {
+                subject: texts::THE_SECOND_CLIENT.into(),
+                says: texts::gives_up(&self.name),
+                why: texts::NOT_CONFIRMED.into(),
                 ..content
             },
             End::Unknown => LineContent {
@@ -454,7 +497,12 @@ impl Command {
             },
         };
         LineContent {
-            subject: CLIENT.into(),
+            subject: if self.is_second {
+                texts::SECOND_CLIENT
+            } else {
+                CLIENT
+            }
+            .into(),
             says: if self.reads {
                 texts::asks_for(&self.name, node)
             } else {

@@ -2,11 +2,13 @@
 
 mod texts;
 
+use super::late_effect::{EndedFault, texts as late};
 use super::network::Network;
 use super::{Effect, Fact, LineContent, State};
+use crate::story::about::About;
 use crate::story::texts::{leads, link_is_cut, names, too_slow};
 use raft_sim::raft::{RoleReason, VoteRefusal};
-use raft_sim::{Event, EventKind, NodeId, Record, Role, Term};
+use raft_sim::{Event, EventKind, Instant, NodeId, Record, Role, Term};
 
 /// An election. It begins when a node asks for votes or, if pre-votes are enabled, for pre-votes
 /// (dissertation §9.6).
@@ -16,6 +18,8 @@ pub(super) struct Election {
     term: Term,
     /// The candidates, oldest first.
     candidates: Vec<Candidate>,
+    /// The first two that asked for real votes. The sentence names no more, so that it does not change while it is read.
+    rivals: Vec<NodeId>,
     refusals: Vec<Refusal>,
     /// True if a node asked for pre-votes without success and tries again.
     again: bool,
@@ -23,6 +27,7 @@ pub(super) struct Election {
     repeated: bool,
     /// The leader that was at work when the first node asked for pre-votes.
     incumbent: Option<NodeId>,
+    began_at: Instant,
     end: Option<End>,
 }
 
@@ -52,8 +57,8 @@ struct Refusal {
 enum End {
     Won {
         leader: NodeId,
-        /// Another node that is still leader of an older term.
-        beside: Option<(NodeId, Term)>,
+        /// The nodes that are still leaders of older terms.
+        older: Vec<(NodeId, Term)>,
     },
     /// No candidate won.
     Failed,
@@ -61,7 +66,10 @@ enum End {
     Stopped,
     /// The election failed, and then another node became leader. `known_leader` is that leader, once a candidate has
     /// heard from it.
-    Overtaken { known_leader: Option<NodeId> },
+    Overtaken {
+        /// The candidate, and the leader.
+        known_leader: Option<(NodeId, NodeId)>,
+    },
 }
 
 /// If the event starts an election, returns its term, true if the node asks for votes or false if it only
@@ -90,10 +98,12 @@ impl Election {
         Some(Self {
             term,
             candidates: vec![Candidate::new(record.node?, asks, why)],
+            rivals: Vec::from_iter(record.node.filter(|_| asks)),
             refusals: Vec::new(),
             again: false,
             repeated: false,
             incumbent: network.working_leader().filter(|_| !asks),
+            began_at: record.at,
             end: None,
         })
     }
@@ -190,8 +200,9 @@ impl Election {
                 ..
             }) if self.candidate(node).is_some() => {
                 self.term = *term;
-                let beside = network.other_leader(node).filter(|(_, other)| other < term);
-                self.end = Some(End::Won { leader: node, beside });
+                let mut older = network.running_leaders();
+                older.retain(|(_, other)| other < term);
+                self.end = Some(End::Won { leader: node, older });
                 *taken = true;
                 Effect::MovesToTop
             }
@@ -209,7 +220,7 @@ impl Election {
                 if matches!(self.end, Some(End::Failed)) && self.candidate(node).is_some() =>
             {
                 self.end = Some(End::Overtaken {
-                    known_leader: Some(*leader),
+                    known_leader: Some((node, *leader)),
                 });
                 Effect::MovesToTop
             }
@@ -263,6 +274,9 @@ impl Election {
         }
         *taken = true;
         self.term = term;
+        if asks && self.rivals.len() < 2 && !self.rivals.contains(&node) {
+            self.rivals.push(node);
+        }
         let was_refused = self.end.take().is_some() && self.incumbent.is_some();
         match self.candidate(node) {
             Some(candidate) => {
@@ -281,6 +295,7 @@ impl Election {
 
     /// Removes a candidate that has stopped. It has not lost the vote, and another line tells the stop.
     fn remove_candidate(&mut self, node: NodeId) {
+        self.rivals.retain(|rival| *rival != node);
         if self.candidates.iter().any(|one| one.node != node && one.runs) {
             self.candidates.retain(|one| one.node != node);
         } else if self.candidate(node).is_some() {
@@ -357,7 +372,7 @@ impl Election {
             };
         }
         match &self.end {
-            Some(End::Won { leader, beside }) => {
+            Some(End::Won { leader, older }) => {
                 let votes = self.candidates.iter().find(|one| one.node == *leader);
                 let votes = votes.map_or(&[][..], |one| &one.votes);
                 let behind = self
@@ -371,11 +386,11 @@ impl Election {
                     .filter(|one| one.asks && one.node != *leader);
                 let others: Vec<_> = others.map(|one| one.node).collect();
                 let others = if behind.is_some() { &[] } else { &others[..] };
-                let voted = texts::voted(votes, others, beside.map(|_| *leader));
+                let voted = texts::voted(votes, others, older.first().map(|_| *leader));
                 LineContent {
                     subject: names(&[*leader]),
-                    says: leads(self.term, *beside),
-                    fact: beside.map(|(node, term)| Fact::OlderLeader(node, term)),
+                    says: leads(self.term, older),
+                    fact: Some(Fact::Won(*leader, older.len() + 1)),
                     why: match behind {
                         Some(behind) => format!("{voted}; {}", self.main_refusal(behind)),
                         None => voted,
@@ -384,9 +399,10 @@ impl Election {
                 }
             }
             Some(End::Overtaken {
-                known_leader: Some(leader),
+                known_leader: Some((node, leader)),
             }) => LineContent {
-                says: texts::gives_up(nodes.len()).into(),
+                subject: names(&[*node]),
+                says: texts::GIVES_UP.into(),
                 why: texts::hears_leader(*leader),
                 ..content
             },
@@ -401,10 +417,15 @@ impl Election {
                 let leader = network.other_leader(first).map(|(leader, _)| leader);
                 let why = match leader.filter(|leader| nodes.len() == 1 && !network.can_talk(first, *leader))
                 {
-                    _ if !network.reaches_majority(first) => self.too_few(network),
+                    _ if !nodes.iter().any(|node| network.reaches_majority(*node)) => {
+                        self.too_few(&nodes, network)
+                    }
                     Some(leader) => link_is_cut(leader),
-                    None if self.refusals.is_empty() => texts::TOO_FEW_ANSWERS.into(),
-                    None => self.main_refusal(first),
+                    // Later refusals would change the sentence while it is being read.
+                    None => match self.refusals.first() {
+                        Some(one) => texts::refused_vote(&[one.from], one.candidate, one.why),
+                        None => texts::TOO_FEW_ANSWERS.into(),
+                    },
                 };
                 LineContent {
                     says: texts::keeps_asking(nodes.len()).into(),
@@ -415,26 +436,56 @@ impl Election {
             Some(End::Failed | End::Overtaken { .. }) => self.failed(content, network),
             None => {
                 let running = || self.candidates.iter().filter(|one| one.runs);
-                let first = running().next().unwrap_or(&self.candidates[0]);
                 // A pre-vote that comes second often ends within moments, so it does not change the sentence.
-                let mut nodes: Vec<_> = running().filter(|one| one.asks).map(|one| one.node).collect();
-                if nodes.is_empty() {
-                    nodes.push(first.node);
-                }
+                let first = (running().find(|one| one.asks).or_else(|| running().next()))
+                    .unwrap_or(&self.candidates[0]);
+                let nodes = match self.rivals[..] {
+                    [_, _] => self.rivals.clone(),
+                    _ => vec![first.node],
+                };
                 // The picture shows the votes as they arrive.
-                let why = match network.reaches_majority(first.node) {
-                    true => texts::election_reason(&nodes, first.why),
-                    false => self.too_few(network),
+                let why = match nodes.iter().any(|node| network.reaches_majority(*node)) {
+                    true => self.reason(first, &nodes, network),
+                    false => self.too_few(&nodes, network),
                 };
                 LineContent {
                     subject: names(&nodes),
                     says: texts::starts_election(nodes.len()).into(),
                     why,
                     state: State::InProgress,
+                    about: About {
+                        is_election: true,
+                        ..About::default()
+                    },
                     ..content
                 }
             }
         }
+    }
+
+    /// Says why the `named` candidates have started this election.
+    fn reason(&self, first: &Candidate, named: &[NodeId], network: &Network) -> String {
+        let follows_failure = network.last_leader_term().0.saturating_add(1) < self.term.0
+            && network.tells_consequences
+            && matches!(first.why, RoleReason::ElectionTimeout { .. });
+        match self.late_cause(first, network) {
+            Some(cause) if named.len() == 1 => cause,
+            _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
+            _ => texts::election_reason(named, first.why),
+        }
+    }
+
+    /// Names a fault that has ended as the reason why a candidate's timer ran out.
+    fn late_cause(&self, candidate: &Candidate, network: &Network) -> Option<String> {
+        let (EndedFault { fault, at }, RoleReason::ElectionTimeout { timeout }) =
+            (network.ended_fault?, candidate.why)
+        else {
+            return None;
+        };
+        Some(match self.began_at <= at.plus(timeout) {
+            true => late::kept_heartbeats_away(fault),
+            false => late::led_to_election(fault),
+        })
     }
 
     /// Describes a pre-vote against a leader that is at work. Returns `None` if it is told as any other election.
@@ -445,14 +496,15 @@ impl Election {
         let (says, why, state) = match (&self.end, self.commonest_refusal(candidate.node)) {
             (None, _) if candidate.asks => (
                 texts::starts_election(1).into(),
-                texts::OTHERS_AGREED.into(),
+                (self.late_cause(candidate, network)).unwrap_or_else(|| texts::OTHERS_AGREED.into()),
                 State::InProgress,
             ),
             _ if candidate.asks => return None,
             (None, _) if !self.again => {
                 let why = match network.reaches_majority(candidate.node) {
-                    true => texts::pre_vote_reason(leader, candidate.why),
-                    false => self.too_few(network),
+                    true => (self.late_cause(candidate, network))
+                        .unwrap_or_else(|| texts::pre_vote_reason(leader, candidate.why)),
+                    false => self.too_few(&[candidate.node], network),
                 };
                 (texts::ASKS_TO_TAKE_OVER.into(), why, State::InProgress)
             }
@@ -461,36 +513,41 @@ impl Election {
                     .unwrap_or_else(|| texts::refused_vote(&voters, candidate.node, why));
                 (texts::IS_REFUSED.into(), why, State::Idle)
             }
-            (Some(End::Overtaken { known_leader }), _) if *known_leader == Some(leader) => (
-                texts::follows_again(leader),
-                texts::undisturbed(leader),
-                State::Idle,
-            ),
+            (Some(End::Overtaken { known_leader }), _) if *known_leader == Some((candidate.node, leader)) => {
+                (
+                    texts::follows_again(leader),
+                    texts::undisturbed(leader),
+                    State::Idle,
+                )
+            }
             _ => return None,
         };
         Some(LineContent {
             says,
             why,
             state,
+            about: About {
+                is_election: state == State::InProgress,
+                ..About::default()
+            },
             ..LineContent::default()
         })
     }
 
     /// Explains why no candidate can win. Candidates on different sides of a split network reach different
     /// voters.
-    fn too_few(&self, network: &Network) -> String {
-        let reach = |one: &Candidate| {
-            let mut reach = network.reach(one.node);
+    fn too_few(&self, candidates: &[NodeId], network: &Network) -> String {
+        let reach = |node: NodeId| {
+            let mut reach = network.reach(node);
             reach.sort_unstable();
             reach
         };
-        let first = reach(&self.candidates[0]);
-        if first.is_empty() || self.candidates.iter().any(|one| reach(one) != first) {
+        let first = reach(candidates[0]);
+        if first.is_empty() || candidates.iter().any(|node| reach(*node) != first) {
             return texts::none_reaches_enough(self.needed(network));
         }
         // A voter that receives the request can vote, even if its answer never arrives.
-        let mut candidates = self.candidates.iter();
-        match candidates.find_map(|one| Some((one.node, network.unheard_voters(one.node)?))) {
+        match (candidates.iter()).find_map(|node| Some((*node, network.unheard_voters(*node)?))) {
             Some((node, others)) => crate::story::texts::gets_no_answer(node, &others),
             None => texts::too_few_in_reach(&first, self.needed(network)),
         }
@@ -525,7 +582,10 @@ impl Election {
             why: if can_win {
                 self.main_refusal(first)
             } else {
-                self.too_few(network)
+                self.too_few(
+                    &Vec::from_iter(self.candidates.iter().map(|one| one.node)),
+                    network,
+                )
             },
             ..content
         }

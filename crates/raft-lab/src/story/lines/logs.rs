@@ -1,7 +1,9 @@
 //! Which logs lack committed entries after a fault, according to the journal.
 
 use raft_sim::raft::{AppendSource, CommitReason};
-use raft_sim::{Event, EventKind, Index, LogId, LossReason, NodeId, PacketKind, Record, SubmissionId, Term};
+use raft_sim::{
+    AskReason, Event, EventKind, Index, LogId, LossReason, NodeId, PacketKind, Record, SubmissionId, Term,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 const UNCONFIRMED_WRITES_MAX: usize = 32;
@@ -15,12 +17,16 @@ pub(super) struct Write {
     pub(super) name: String,
     /// True if the client got its answer from another entry.
     pub(super) is_retried: bool,
+    /// True if a second client has sent it, on the small side of a split.
+    pub(super) is_second: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Logs {
     /// Oldest first.
     unconfirmed: Vec<Write>,
+    /// The latest request of a second client.
+    second: Option<SubmissionId>,
     /// The last entry of each log, where it is known.
     last: BTreeMap<NodeId, LogId>,
     commit: Index,
@@ -49,6 +55,14 @@ impl Logs {
                 write.is_retried |= write.submission == submission;
                 write.entry != entry
             });
+        }
+        if let EventKind::Asked {
+            submission,
+            why: AskReason::SecondClient,
+            ..
+        } = record.what
+        {
+            self.second = Some(submission);
         }
         let Some(node) = record.node else { return };
         if let EventKind::Node(Event::Appended {
@@ -106,15 +120,17 @@ impl Logs {
             submission,
             name: name.to_owned(),
             is_retried: false,
+            is_second: self.second == Some(submission),
         });
     }
 
-    /// Returns the first write among the entries from `first` to `last` of one log.
+    /// Returns the first write among the entries from `first` to `last` of one log, if possible one that is lost for good.
     pub(super) fn write_among(&self, first: LogId, last: LogId) -> Option<&Write> {
         // In the terms between the two, this log may have other entries than the leader of that term.
-        self.unconfirmed.iter().find(|Write { entry, .. }| {
+        let among = self.unconfirmed.iter().filter(|Write { entry, .. }| {
             *entry == first || entry.term == last.term && (first.index..=last.index).contains(&entry.index)
-        })
+        });
+        among.min_by_key(|write| (!write.is_second, write.is_retried))
     }
 
     /// Returns `true` if the entry `first` of a log that ends with `last` was committed, and not another at its index.

@@ -1,5 +1,6 @@
 //! The state of the cluster according to the journal: running nodes, cut links, leaders and voters.
 
+use super::late_effect::EndedFault;
 use super::logs::Logs;
 use crate::topology::islands::groups;
 use raft_sim::edits::RuleName;
@@ -61,6 +62,15 @@ pub(super) struct Network {
     /// Whether the rule that counts votes is rewritten, and the one that counts copies.
     has_other_quorum: [bool; 2],
     pub(super) logs: Logs,
+    /// Nodes that ask for votes or pre-votes.
+    campaigning: BTreeSet<NodeId>,
+    /// The leader that has stopped, until another is elected.
+    pub(super) lost_leader: Option<NodeId>,
+    pub(super) ended_fault: Option<EndedFault>,
+    /// True if the latest action found a leader with a cut link, or a node that campaigns.
+    pub(super) has_healed_leader: bool,
+    /// False if the journal may not know every node's state, or if a proof performs the actions.
+    pub(super) tells_consequences: bool,
 }
 
 impl Network {
@@ -111,6 +121,15 @@ impl Network {
     pub(super) fn take(&mut self, record: &Record) {
         self.logs.take(record);
         self.unrest.until = record.at;
+        if let EventKind::Acted(action) = &record.what {
+            self.ended_fault = EndedFault::after(action, record.at, self);
+            self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
+        } else if self
+            .ended_fault
+            .is_some_and(|ended| ended.is_past(record.at, self))
+        {
+            self.ended_fault = None;
+        }
         match (&record.what, record.node) {
             (EventKind::Acted(action), _) if !matches!(action, Action::Submit { .. }) => {
                 (self.unrest.since, self.unrest.deposed) = (record.at, 0);
@@ -162,6 +181,8 @@ impl Network {
                 self.down.insert(node);
                 if matches!(record.what, EventKind::Stopped { .. }) {
                     self.stopped_leader = self.leaders.remove(&node).map(|term| (node, term));
+                    self.lost_leader = self.stopped_leader.map(|_| node).or(self.lost_leader);
+                    self.campaigning.remove(&node);
                 }
             }
             EventKind::Resumed { .. } => {
@@ -185,10 +206,19 @@ impl Network {
         }
         match event {
             Event::RoleChanged {
+                to: Role::Candidate | Role::PreCandidate,
+                ..
+            } => _ = self.campaigning.insert(node),
+            Event::RoleChanged { .. } => _ = self.campaigning.remove(&node),
+            _ => {}
+        }
+        match event {
+            Event::RoleChanged {
                 to: Role::Leader,
                 term,
                 ..
             } => {
+                self.lost_leader = None;
                 self.leaders.insert(node, *term);
                 self.last_leader_term = self.last_leader_term.max(*term);
             }
@@ -295,7 +325,41 @@ impl Network {
 
     /// Returns `true` if both nodes run, and their link carries messages both ways.
     pub(super) fn can_talk(&self, a: NodeId, b: NodeId) -> bool {
-        self.runs(a) && self.runs(b) && !self.cut.contains(&(a, b)) && !self.cut.contains(&(b, a))
+        self.runs(a) && self.runs(b) && !self.is_cut(a, b)
+    }
+
+    /// Returns `true` if the link is cut in either direction.
+    pub(super) fn is_cut(&self, a: NodeId, b: NodeId) -> bool {
+        self.cut.contains(&(a, b)) || self.cut.contains(&(b, a))
+    }
+
+    pub(super) fn has_other_cuts(&self, a: NodeId, b: NodeId) -> bool {
+        self.cut.iter().any(|way| *way != (a, b) && *way != (b, a))
+    }
+
+    pub(super) fn has_cut_leader(&self) -> bool {
+        (self.cut.iter()).any(|(from, to)| self.leaders.contains_key(from) || self.leaders.contains_key(to))
+    }
+
+    pub(super) fn campaigns(&self, node: NodeId) -> bool {
+        self.campaigning.contains(&node)
+    }
+
+    /// Returns `true` if one leader works, and nobody challenges it.
+    pub(super) fn is_calm(&self) -> bool {
+        self.campaigning.is_empty() && self.leaders.len() == 1 && self.working_leader().is_some()
+    }
+
+    pub(super) fn is_joint(&self) -> bool {
+        self.members.as_ref().is_some_and(Configuration::is_joint)
+    }
+
+    /// Returns the leaders that are known to run, oldest term first.
+    pub(super) fn running_leaders(&self) -> Vec<(NodeId, Term)> {
+        let mut leaders: Vec<_> = self.leaders.iter().map(|(node, term)| (*node, *term)).collect();
+        leaders.retain(|(node, _)| self.runs(*node) && !self.unobserved.contains(node));
+        raft_sim::sort_few(&mut leaders, |(_, term)| *term);
+        leaders
     }
 
     pub(super) fn leader_in(&self, term: Term) -> Option<NodeId> {
@@ -316,10 +380,11 @@ impl Network {
         (leader == node).then_some(term)
     }
 
-    /// Returns a running leader other than the node `than`. Ignores nodes whose state is not known.
+    /// Returns the newest running leader other than the node `than`. Ignores nodes whose state is not known.
     pub(super) fn other_leader(&self, than: NodeId) -> Option<(NodeId, Term)> {
-        let mut others = self.leaders.iter().map(|(node, term)| (*node, *term));
-        others.find(|(node, _)| *node != than && self.runs(*node) && !self.unobserved.contains(node))
+        self.running_leaders()
+            .into_iter()
+            .rfind(|(node, _)| *node != than)
     }
 
     /// Returns the leader of the latest term, if it runs and reaches a majority.

@@ -191,7 +191,7 @@ fn command_sent_to_a_minority_is_reported_as_stuck_and_then_lost() {
     story.act(Action::Partition { groups });
     assert_eq!(
         story.why("You split the network"),
-        "A and B on one side; C, D and E on the other"
+        "A and B on one side; C, D and E on the other. A reaches no majority"
     );
     story.set(leader, "set x 1");
     let why = story.until("x=1 is stuck");
@@ -210,7 +210,10 @@ fn command_sent_to_a_minority_is_reported_as_stuck_and_then_lost() {
         story.why("x=1 is lost"),
         "It was never committed, so the client was promised nothing"
     );
-    assert_eq!(story.why("A steps down"), "D was already in term 2");
+    assert_eq!(
+        story.why("A steps down"),
+        "The split led to an election. E has won term 2"
+    );
 }
 
 #[test]
@@ -381,7 +384,7 @@ fn links_cut_one_by_one_share_one_line_of_the_story() {
     assert_eq!(story.titles().len(), 1);
     assert_eq!(
         story.why("You cut 2 links"),
-        "A on one side; B and C on the other"
+        "A on one side; B and C on the other. A and C can no longer vote for each other"
     );
 }
 

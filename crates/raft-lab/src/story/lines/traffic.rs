@@ -28,6 +28,8 @@ pub(super) struct Traffic {
     write: Option<(SubmissionId, String)>,
     /// True if the client's latest request was a routine write.
     is_routine: bool,
+    /// True once the latest routine write has its answer.
+    is_answered: bool,
     is_stalled: bool,
     /// The time at which the writing began, if that was before the first leader.
     early_start: Option<Instant>,
@@ -54,6 +56,7 @@ impl Traffic {
                 self.is_routine = cluster.is_routine(*submission);
                 if self.is_routine {
                     let request = ClientRequest::parse(text).ok();
+                    self.is_answered = false;
                     self.write = Some((*submission, command(request.as_ref(), text)));
                 }
                 self.is_routine
@@ -109,11 +112,11 @@ impl Traffic {
                     return None;
                 }
                 let (write, name) = self.write.as_ref()?;
-                // Or the write is committed, and only its answer is late.
-                if network.logs.has_committed(*write) {
+                // Or the write is committed, and only its answer is late. A write that is not routine has its own line.
+                if network.logs.has_committed(*write) || self.is_answered {
                     return None;
                 }
-                texts::stalled(name)
+                texts::stalled(name, network.ended_fault.map(|ended| ended.fault))
             }
             EventKind::WritesResumed { since } => {
                 self.is_stalled = false;
@@ -147,6 +150,7 @@ impl Traffic {
                 without,
             };
             let content = texts::confirmed(&writes, Some(entry.term));
+            self.is_answered = true;
             self.confirmed = Some(Line {
                 is_request: true,
                 writes: Some(writes),

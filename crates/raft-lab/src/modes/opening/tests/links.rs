@@ -1,11 +1,12 @@
 //! Cutting, splitting and healing at the bare address, at reading pace. `--no-capture` prints what the page says.
 
-use super::captions::{Reader, clauses, is_true, term, working_leader};
+use super::audience::Reader;
 use super::*;
 use crate::actions::replay::toggle;
 use crate::command::Command;
 use crate::conditions::rule::{Rule, current_settings};
 use crate::story::caption::Caption;
+use crate::story::judge::{self, facts::Facts};
 use raft_sim::raft::random::mix;
 
 /// A visit to the full page, whose client has been writing for a while.
@@ -43,13 +44,14 @@ impl Visit {
                 );
                 self.said.push(text);
             }
-            for clause in clauses(&caption) {
-                assert_ne!(
-                    is_true(&clause, &caption.says, self.lab.cluster()),
-                    Some(false),
-                    "{clause}"
-                );
-            }
+            let mut findings = judge::findings(&caption, self.lab.cluster());
+            // The judge knows nothing about members.
+            findings.retain(|finding| {
+                !finding.starts_with("unknown")
+                    || self.lab.cluster().configuration().voters().len() == NODES.len()
+                        && !finding.contains("admin")
+            });
+            assert_eq!(findings, [""; 0]);
             if done(&self.lab) {
                 return f64::from(frames) / 10.0;
             }
@@ -70,12 +72,8 @@ impl Visit {
     }
 
     fn leader(&self) -> Option<(NodeId, u64)> {
-        let leader = self
-            .lab
-            .cluster()
-            .leader()
-            .filter(|_| working_leader(self.lab.cluster()).is_some())?;
-        Some((leader, term(self.lab.cluster(), leader)))
+        let facts = Facts(self.lab.cluster());
+        facts.working_leader().map(|leader| (leader, facts.term(leader)))
     }
 
     fn heal_and_keep_leader(&mut self) {
@@ -85,11 +83,6 @@ impl Visit {
         assert_eq!(self.leader(), Some(leader));
         assert!(self.lab.caption().is_routine && !self.has_said("Writes have stopped"));
     }
-}
-
-fn links() -> Vec<(NodeId, NodeId)> {
-    let pairs = NODES.into_iter().flat_map(|a| NODES.map(|b| (a, b)));
-    pairs.filter(|(a, b)| a < b).collect()
 }
 
 fn crowns(lab: &Lab) -> usize {
@@ -135,7 +128,7 @@ fn split_shows_two_leaders_and_then_the_struck_write() {
         let leader = visit.leader();
         visit.act(|lab| lab.act_all([Action::MendAll]));
         struck.push(visit.watch_until(|lab| !lab.narration().repairs().is_empty()));
-        assert!(visit.has_said("was never committed"));
+        assert!(visit.has_said("x=3 was never committed, so nobody was promised it"));
         visit.watch(700);
         assert_eq!(visit.leader(), leader);
         assert!(visit.lab.caption().is_routine);

@@ -1,7 +1,7 @@
 //! A sweep over what visitors do in the opening: any stop, cut or partition, at moments that a seed chooses.
 
-use super::captions::{clauses, is_true, mixes_sides, term, working_leader};
 use super::*;
+use crate::story::judge::{self, Clause, facts::Facts};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of moments at which each action is tried.
@@ -30,9 +30,23 @@ struct Findings {
     /// False clauses, each with the first case in which it stood.
     false_clauses: BTreeMap<String, String>,
     false_cases: BTreeSet<String>,
-    unknown: BTreeSet<String>,
     /// Runs after which x=5 was not committed.
     uncommitted_cases: Vec<String>,
+}
+
+/// Returns `true` if the clause tells the elections on two sides of a single partition as one.
+fn mixes_sides(clause: &Clause, facts: Facts) -> bool {
+    let sides: Vec<_> = clause
+        .words
+        .nodes
+        .concat()
+        .into_iter()
+        .map(|node| facts.reach(node))
+        .collect();
+    let has_minority = sides.iter().any(|side| side.len() < 3);
+    let is_election = clause.text.contains("an election") || clause.text.contains("for votes");
+    has_minority
+        && (clause.text.contains(" got ") || is_election && sides.iter().any(|side| *side != sides[0]))
 }
 
 fn visit(action: &Action, at: Instant, findings: &mut Findings) {
@@ -42,38 +56,28 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
         frame(&mut lab);
     }
     let before = NODES
-        .map(|node| term(lab.cluster(), node))
+        .map(|node| Facts(lab.cluster()).term(node))
         .into_iter()
         .max()
         .unwrap();
     assert!(lab.act(action.clone()), "{case}");
-    let needs_election = working_leader(lab.cluster()).is_none();
+    let needs_election = Facts(lab.cluster()).working_leader().is_none();
     let (end, mut elected, mut seen) = (at.plus(Micros::from_millis(2_000)), None, None);
     while lab.now() < end {
         let cluster = lab.cluster();
         if seen.replace(lab.event()) != Some(lab.event()) {
-            elected = elected.or_else(|| Some(term(cluster, working_leader(cluster)?)));
+            elected = elected.or_else(|| Some(Facts(cluster).term(Facts(cluster).working_leader()?)));
             let invitation = open_invitation(&lab);
             assert!(
                 invitation != Some(Invitation::StopLeader) || cluster.leader().is_some(),
                 "{case}"
             );
-            let caption = lab.caption();
-            for clause in &clauses(&caption) {
-                match is_true(clause, &caption.says, cluster) {
-                    Some(true) if !mixes_sides(clause, cluster) => findings.checked += 1,
-                    Some(_) => {
-                        findings
-                            .false_clauses
-                            .entry(clause.to_owned())
-                            .or_insert(case.clone());
-                        findings.false_cases.insert(case.clone());
-                    }
-                    // The reasons below a sentence are often about the past, which the cluster no longer shows.
-                    None if !clause.is_empty() && caption.says.contains(clause) => {
-                        findings.unknown.insert(clause.to_owned());
-                    }
-                    None => {}
+            for clause in judge::clauses(&lab.caption(), cluster) {
+                if clause.is_true && !mixes_sides(&clause, Facts(cluster)) {
+                    findings.checked += 1;
+                } else {
+                    findings.false_clauses.entry(clause.text).or_insert(case.clone());
+                    findings.false_cases.insert(case.clone());
                 }
             }
         }
@@ -83,7 +87,7 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
     if needs_election {
         (findings.elections).push(elected.map_or(u64::MAX, |term| term.saturating_sub(before)));
     }
-    if is_true("x=5 is committed", "", lab.cluster()) != Some(true) {
+    if !Facts(lab.cluster()).is_committed("x=5") {
         findings.uncommitted_cases.push(case);
     }
 }
@@ -108,11 +112,6 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
         elections.len(),
         findings.false_cases.len(),
         findings.uncommitted_cases.len()
-    );
-    assert_eq!(
-        findings.unknown,
-        BTreeSet::new(),
-        "sentences that `is_true` must learn"
     );
     assert_eq!(findings.false_clauses, BTreeMap::new());
     assert!(slow * 10 <= elections.len() && !elections.contains(&u64::MAX));

@@ -50,29 +50,10 @@ fn run_is_the_same_however_time_advances() {
         lab.recording()
     };
     let watched = recording(Speed::AUTO, frame);
-    assert_eq!(watched.actions.len(), 24);
+    assert_eq!(watched.actions.len(), 25);
     assert_eq!(watched, recording(Speed::at_stop(Speed::LAST_STOP), frame));
     assert_eq!(watched, recording(Speed::default(), |lab| lab.frame(16_000)));
-    assert_eq!(watched, recording(Speed::AUTO, press_right));
     assert_eq!(watched, recording(Speed::AUTO, Lab::step));
-}
-
-#[test]
-fn arrows_go_from_sentence_to_sentence_without_pausing() {
-    let mut lab = first_visit(Speed::AUTO);
-    for number in 1..=Step::NUMBERED {
-        assert_eq!(invitations(&lab).sentence, Some(number));
-        assert!(lab.change(|parts, modes| modes.opening.next_sentence(parts)));
-    }
-    assert_eq!(open_invitation(&lab), Some(Invitation::StopLeader));
-    for number in (1..=Step::NUMBERED).rev() {
-        assert!(lab.change(|parts, modes| modes.opening.previous_sentence(parts)));
-        assert_eq!(invitations(&lab).sentence, Some(number));
-    }
-    for _ in 0..20 {
-        press_right(&mut lab);
-        assert!(lab.playing(), "a newcomer would take a pause for a frozen page");
-    }
 }
 
 #[test]
@@ -111,22 +92,6 @@ fn each_invitation_waits_for_the_end_of_the_last_story() {
     accept(Invitation::SendCommand, &mut lab);
     play_until(&mut lab, |lab| lab.caption().says == "x=6 is committed.");
     assert!(lab.cluster().is_writing());
-}
-
-#[test]
-fn dots_and_back_go_to_other_sentences_without_pausing() {
-    let mut lab = first_visit(Speed::AUTO);
-    for number in [6, 2, 8, 1, 8] {
-        lab.change(|parts, modes| modes.opening.go_to_sentence(parts, number));
-        assert_eq!(invitations(&lab).sentence, Some(number));
-    }
-    play_until(&mut lab, |lab| lab.now() > Instant(6_000_000));
-    for _ in 0..80 {
-        let before = lab.now();
-        assert!(lab.change(|parts, modes| modes.opening.previous_sentence(parts)));
-        assert!(lab.playing() && (lab.now() < before || invitations(&lab).sentence == Some(1)));
-    }
-    assert_eq!(invitations(&lab).sentence, Some(1));
 }
 
 #[test]

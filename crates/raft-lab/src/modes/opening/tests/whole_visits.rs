@@ -1,11 +1,12 @@
 //! A sweep over whole visits. A seeded visitor takes about a second for each gesture, button, command, step,
 //! rewind and reload, from the opening into the lab. `RAFTARIUM_VISITS` sets the number of visits.
 
-use super::captions::{Reader, clauses, is_true, runs, term};
+use super::audience::Reader;
 use super::*;
 use crate::actions::client;
 use crate::command::Command;
 use crate::saved::SavedRun;
+use crate::story::judge::{self, facts::Facts};
 use crate::topology::recipient::Recipient;
 use raft_sim::kv::Answer;
 use raft_sim::{Run, SubmissionState};
@@ -54,13 +55,9 @@ impl Visit {
     }
 
     fn check(&mut self) {
-        let (cluster, caption) = (self.lab.cluster(), self.lab.caption());
-        for clause in clauses(&caption) {
-            if is_true(&clause, &caption.says, cluster) == Some(false) {
-                self.findings
-                    .push(format!("false caption: {clause} [{}]", caption.says));
-            }
-        }
+        let cluster = self.lab.cluster();
+        self.findings
+            .extend(judge::findings(&self.lab.caption(), cluster));
         for submission in cluster.submissions() {
             let SubmissionState::Done { entry, answer, .. } = submission.state else {
                 continue;
@@ -75,7 +72,7 @@ impl Visit {
             };
             let leader = cluster
                 .leader()
-                .filter(|leader| term(cluster, *leader) >= entry.term.0);
+                .filter(|leader| Facts(cluster).term(*leader) >= entry.term.0);
             if NODES.into_iter().filter(has_it).count() < 3 || leader.is_some_and(|leader| !has_it(&leader)) {
                 self.findings.push("a confirmed write is gone".to_owned());
             }
@@ -109,9 +106,13 @@ impl Visit {
     fn act(&mut self) {
         self.reader = Reader::default();
         let (node, other, button) = (self.one_of(&NODES), self.one_of(&NODES), self.one_of(&BUTTONS));
-        let stopped = NODES.into_iter().find(|node| !runs(self.lab.cluster(), *node));
+        let stopped = NODES
+            .into_iter()
+            .find(|node| !Facts(self.lab.cluster()).runs(*node));
         match self.below(20) {
-            0 if runs(self.lab.cluster(), node) => self.control(|lab| lab.act_all([Action::Stop { node }])),
+            0 if Facts(self.lab.cluster()).runs(node) => {
+                self.control(|lab| lab.act_all([Action::Stop { node }]))
+            }
             0..=2 => self.control(|lab| lab.act_all(stopped.map(|node| Action::Restart { node }))),
             3 if node < other => self.control(|lab| lab.toggle_link(node, other)),
             4 if node < other => self.control(|lab| lab.partition(&[node, other], None)),

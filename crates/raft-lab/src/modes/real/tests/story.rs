@@ -88,7 +88,7 @@ fn story_says_why_real_nodes_without_connections_keep_asking_for_votes() {
         .iter()
         .find(|line| line.title().contains("asking for votes"));
     let line = line.unwrap_or_else(|| panic!("{:?}", titles(&watched.lab)));
-    assert_eq!(line.content.why, "Too few nodes answer it");
+    assert_eq!(line.content.why, "Too few nodes answer");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use crate::format::{span, with_capital};
 use crate::i18n::Text;
 use crate::say;
+use crate::story::lines::late_effect::{Fault, texts as late};
 use crate::story::lines::logs::Write;
 use crate::story::texts::{names, plural};
 use raft_sim::raft::{Configuration, RoleReason};
@@ -44,7 +45,12 @@ pub(super) fn agree_up_to(agreed: Index, follower: NodeId) -> String {
 }
 pub(super) fn write_replaced(follower: NodeId, write: &Write) -> String {
     let (follower, name, index) = (node_name(follower), &write.name, write.entry.index);
-    if write.is_retried {
+    if write.is_second {
+        say!(
+            "{follower}'s {name} was never committed, so nobody was promised it",
+            "Das {name} von {follower} war nie committet, also wurde es niemandem versprochen"
+        )
+    } else if write.is_retried {
         say!(
             "{follower}'s {name} in entry {index} was never committed. The client's retry was",
             "Das {name} von {follower} in Eintrag {index} war nie committet, erst die Wiederholung des Clients"
@@ -56,7 +62,26 @@ pub(super) fn write_replaced(follower: NodeId, write: &Write) -> String {
         )
     }
 }
-pub(super) fn steps_down(why: RoleReason, is_disrupted: bool) -> String {
+pub(super) fn steps_down(
+    why: RoleReason,
+    is_disrupted: bool,
+    successor: Option<NodeId>,
+    cause: Option<Fault>,
+) -> String {
+    let reason = match (why, successor.map(node_name)) {
+        (RoleReason::HigherTerm { theirs, .. }, Some(winner)) => say!(
+            "{winner} has won term {theirs}",
+            "{winner} hat Term {theirs} gewonnen"
+        ),
+        _ => reason_to_step_down(why, is_disrupted),
+    };
+    match (why, cause) {
+        (RoleReason::HigherTerm { .. }, Some(fault)) => format!("{}. {reason}", late::led_to_election(fault)),
+        (RoleReason::NoQuorum { .. }, Some(fault)) => late::kept_majority_away(fault),
+        _ => reason,
+    }
+}
+fn reason_to_step_down(why: RoleReason, is_disrupted: bool) -> String {
     match why {
         RoleReason::HigherTerm { from, theirs, .. } if is_disrupted => {
             let from = node_name(from);

@@ -25,6 +25,19 @@ pub(super) fn sends(command: &str, node: NodeId) -> String {
     let node = node_name(node);
     say!("sends {command} to {node}", "schickt {command} an {node}")
 }
+pub(super) const SECOND_CLIENT: Text = Text::new("A second client", "Ein zweiter Client");
+pub(super) const THE_SECOND_CLIENT: Text = Text::new("The second client", "Der zweite Client");
+pub(super) const NOT_CONFIRMED: Text =
+    Text::new("It got no confirmation", "Er hat keine Bestätigung bekommen");
+pub(super) fn gives_up(command: &str) -> String {
+    say!("gives up on {command}", "gibt {command} auf")
+}
+pub(super) fn nobody_was_promised(command: &str) -> String {
+    say!(
+        "Nobody was promised {command}: it was never committed",
+        "Niemandem wurde {command} versprochen: Es war nie committet"
+    )
+}
 pub(super) fn asks_for(key: &str, node: NodeId) -> String {
     let node = node_name(node);
     say!("asks {node} for {key}", "fragt {node} nach {key}")

@@ -46,6 +46,12 @@ pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason) -> String {
     };
     plural(nodes.len(), one, more).to_owned()
 }
+pub(super) fn had_no_winner(term: Term) -> String {
+    say!(
+        "Term {term} had no winner, and its timer ran out",
+        "Term {term} hatte keinen Sieger, und sein Timer lief ab"
+    )
+}
 pub(super) const ASKS_TO_TAKE_OVER: Text = Text::new(
     "asks whether it could take over",
     "fragt, ob er übernehmen könnte",
@@ -123,7 +129,7 @@ pub(super) fn keeps_asking(nodes: usize) -> &'static str {
     )
 }
 /// Used if no exact reason is known. This is common in real networks, where most failures are not recorded.
-pub(super) const TOO_FEW_ANSWERS: Text = Text::new("Too few nodes answer it", "Zu wenige Knoten antworten");
+pub(super) const TOO_FEW_ANSWERS: Text = Text::new("Too few nodes answer", "Zu wenige Knoten antworten");
 pub(super) fn none_reaches_enough(needed: u32) -> String {
     let needed = votes_needed(needed);
     say!(
@@ -202,13 +208,7 @@ pub(super) fn does_not_win(nodes: usize) -> &'static str {
         Text::new("do not get enough votes", "bekommen nicht genug Stimmen"),
     )
 }
-pub(super) fn gives_up(nodes: usize) -> &'static str {
-    plural(
-        nodes,
-        Text::new("gives up its election", "bricht seine Wahl ab"),
-        Text::new("give up their election", "brechen ihre Wahl ab"),
-    )
-}
+pub(super) const GIVES_UP: Text = Text::new("gives up its election", "bricht seine Wahl ab");
 pub(super) fn hears_leader(leader: NodeId) -> String {
     let leader = node_name(leader);
     say!(

@@ -4,6 +4,7 @@ use super::Writes;
 use crate::format::{hundredths, with_capital};
 use crate::i18n::Text;
 use crate::say;
+use crate::story::lines::late_effect::{Fault, texts::delayed};
 use crate::story::lines::{LineContent, State};
 use crate::story::texts::{CLIENT, names, number};
 use raft_sim::traffic::KEY;
@@ -32,14 +33,17 @@ pub(super) fn stops() -> LineContent {
     }
 }
 
-pub(super) fn stalled(write: &str) -> LineContent {
+pub(super) fn stalled(write: &str, cause: Option<Fault>) -> LineContent {
     LineContent {
         subject: WRITES.into(),
         says: say!("have stopped", "stockt"),
-        why: say!(
-            "{write} is not confirmed, so the client keeps trying",
-            "{write} ist nicht bestätigt, also versucht es der Client weiter"
-        ),
+        why: match cause {
+            Some(fault) => delayed(fault, write),
+            None => say!(
+                "{write} is not confirmed, so the client keeps trying",
+                "{write} ist nicht bestätigt, also versucht es der Client weiter"
+            ),
+        },
         state: State::Stuck,
         ..LineContent::default()
     }

@@ -1,0 +1,68 @@
+//! The buttons of the opening.
+
+use crate::command::Command;
+use crate::lab::Lab;
+use crate::modes::opening::invitations::{Invitation, Invitations};
+use crate::modes::opening::script::Step;
+
+impl Lab {
+    /// Leaves a lesson, and shows the opening.
+    pub fn show_opening(&mut self) {
+        self.go_home();
+        self.change(|parts, modes| {
+            modes.failing.switch(false);
+            modes.opening.show(parts);
+        });
+    }
+
+    /// Shows the full page, in which the run goes on.
+    pub fn end_opening(&mut self) {
+        self.change(|parts, modes| {
+            modes.opening.end();
+            parts.playback.stop_waiting();
+        });
+    }
+
+    /// Returns `true` if the opening's sentences are in sight.
+    pub fn is_in_opening(&self) -> bool {
+        self.modes.opening.narrates(self.history())
+    }
+
+    pub fn invitations(&self) -> Invitations {
+        self.modes.opening.invitations(self.history())
+    }
+
+    /// Returns `true` if *Next* would accept an invitation. In the past, the run already has an answer.
+    pub fn is_invited(&self) -> bool {
+        self.invitations().is_asking() && self.run().is_at_end()
+    }
+
+    /// Goes to the next sentence, or accepts the invitation. From then on, sentences wait for the reader.
+    pub fn next_sentence(&mut self) {
+        if !self.is_invited() {
+            return self.change(|parts, modes| modes.opening.next_sentence(parts));
+        }
+        let invitations = self.invitations();
+        match (invitations.asked_undo(), invitations.open()) {
+            (Some(undo), _) => self.act_all(undo.actions()),
+            (None, Some(Invitation::SplitNetwork)) => _ = Command::SplitNetwork.run(self),
+            (None, open) => self.act_all(open.map_or_else(Vec::new, |open| open.actions(self.run()))),
+        }
+        self.change(|parts, _| parts.playback.play_caption());
+    }
+
+    pub fn previous_sentence(&mut self) {
+        self.change(|parts, modes| modes.opening.previous_sentence(parts));
+    }
+
+    /// Goes to one of the numbered sentences, which count from 1.
+    pub fn go_to_sentence(&mut self, wanted: usize) {
+        for _ in 0..Step::NUMBERED {
+            match self.invitations().sentence {
+                Some(number) if number < wanted => self.next_sentence(),
+                Some(number) if number > wanted => self.previous_sentence(),
+                _ => return,
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Tests of *Keep failing*.
+
+use crate::Lab;
+use crate::command::Command;
+use crate::conditions::default_run;
+use crate::playback::clock::Speed;
+use crate::story::judge;
+use raft_sim::{Instant, Micros, Settings};
+
+#[test]
+fn page_causes_each_fault_and_heals_it_before_the_next() {
+    for (seed, nodes) in sweep::sample((0..).zip([5, 3, 4, 6, 7].repeat(2))) {
+        let settings = Settings {
+            nodes,
+            ..default_run::settings()
+        };
+        let mut lab = Lab::new(settings, seed, Speed::AUTO).unwrap();
+        lab.advance_to(Instant(1_000_000));
+        Command::KeepFailing.run(&mut lab);
+        let mut deeds: Vec<String> = Vec::new();
+        let mut last = lab.caption();
+        for _ in 0..6_000 {
+            lab.frame(100_000);
+            let caption = lab.caption();
+            if !caption.reads_like(&last) {
+                assert_eq!(judge::findings(&caption, lab.cluster()), [""; 0], "seed {seed}");
+                let deed = caption.says.strip_prefix("This page has ");
+                deeds.extend(deed.and_then(|deed| deed.split(' ').next()).map(str::to_owned));
+            }
+            last = caption;
+            if deeds.len() == 9 {
+                break;
+            }
+        }
+        assert_eq!(
+            deeds.join(" "),
+            "stopped restarted cut healed split healed stopped restarted stopped",
+            "seed {seed}"
+        );
+        assert_eq!(lab.cluster().violations().count(), 0);
+
+        Command::KeepFailing.run(&mut lab);
+        let (actions, end) = (
+            lab.run().actions().len(),
+            lab.now().plus(Micros::from_millis(3_000)),
+        );
+        lab.set_speed(Speed::new(1, 1));
+        while lab.now() < end {
+            lab.frame(100_000);
+        }
+        assert_eq!(lab.run().actions().len(), actions);
+    }
+}
+
+#[test]
+fn another_run_ends_the_failing() {
+    let mut lab = Lab::with_default_run(Speed::AUTO);
+    Command::KeepFailing.run(&mut lab);
+    assert!(lab.facts().failing && lab.facts().writing);
+    lab.reset();
+    assert!(!lab.facts().failing);
+}

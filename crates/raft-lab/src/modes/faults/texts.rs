@@ -1,0 +1,34 @@
+//! The sentences for what the page has done.
+
+use crate::say;
+use crate::story::texts::names;
+use raft_sim::Action;
+
+/// `actions` were performed together, the last one first.
+pub(in super::super) fn by_page(actions: &[&Action]) -> Option<String> {
+    let nodes = actions.iter().filter_map(|action| match action {
+        Action::Stop { node } | Action::Restart { node } => Some(*node),
+        _ => None,
+    });
+    let who = names(&Vec::from_iter(nodes));
+    Some(match actions.first()? {
+        Action::Stop { .. } => say!("This page has stopped {who}.", "Diese Seite hat {who} gestoppt."),
+        Action::Restart { .. } => say!(
+            "This page has restarted {who}.",
+            "Diese Seite hat {who} neu gestartet."
+        ),
+        Action::CutBoth { .. } => say!(
+            "This page has cut a link.",
+            "Diese Seite hat eine Verbindung getrennt."
+        ),
+        Action::SplitClients => say!(
+            "This page has split the network.",
+            "Diese Seite hat das Netz getrennt."
+        ),
+        Action::MendAll => say!(
+            "This page has healed all links.",
+            "Diese Seite hat alles wieder verbunden."
+        ),
+        _ => return None,
+    })
+}

@@ -1,0 +1,175 @@
+//! Reads along during a visit, and notes what the captions get wrong or leave out.
+
+use super::frame;
+use crate::Lab;
+use crate::playback::clock::Speed;
+use crate::story::judge::facts::Facts;
+use crate::story::judge::{self, Clause, Kind};
+use raft_sim::{Action, EventId, NodeId};
+
+/// The frames that a glance at a caption takes.
+const GLANCE_FRAMES: u32 = 17;
+/// Eight seconds.
+const ANSWER_FRAMES: u32 = 80;
+
+/// Notices a caption that is replaced or edited before it can be read.
+#[derive(Default)]
+pub(super) struct Reader {
+    /// The caption, and the frames for which it has stood. `None` if it was there before the reader.
+    shown: Option<(String, Option<u32>)>,
+}
+
+impl Reader {
+    /// Plays a frame, and returns a finding if there is one.
+    pub(super) fn frame(&mut self, lab: &mut Lab) -> Option<String> {
+        let (before, frames) = self.shown.take().unwrap_or_else(|| (text(lab), None));
+        frame(lab);
+        let (after, frames) = (text(lab), frames.map(|frames| frames + 1));
+        let has_changed = after != before;
+        self.shown = Some((after.clone(), if has_changed { Some(0) } else { frames }));
+        let is_early = frames.is_some_and(|frames| frames < GLANCE_FRAMES) && lab.speed() == Speed::AUTO;
+        (has_changed && is_early).then(|| format!("changed while read: {before} [{after}]"))
+    }
+}
+
+fn text(lab: &Lab) -> String {
+    let caption = lab.caption();
+    format!("{} {}", caption.says, caption.why)
+}
+
+#[derive(Default)]
+pub(super) struct Audience {
+    pub(super) findings: Vec<String>,
+    /// The number of actions in the run.
+    pub(super) actions: usize,
+    prints: bool,
+    frames: u32,
+    reader: Reader,
+    judged: Option<(Option<EventId>, String)>,
+    /// The clauses of the two latest captions since the last gesture.
+    earlier: [Vec<String>; 2],
+    /// The latest leader with its term, and the frame of its election until a caption has announced it.
+    leader: Option<(NodeId, u64)>,
+    unannounced_since: Option<u32>,
+    /// The frame and the caption of a gesture whose consequence has not been told.
+    unanswered: Option<(u32, String)>,
+    /// True from the end of all faults until a caption has named one as a cause.
+    owes_cause: bool,
+}
+
+impl Audience {
+    pub(super) fn new(prints: bool) -> Self {
+        Self {
+            prints,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn frame(&mut self, lab: &mut Lab) {
+        self.findings.extend(self.reader.frame(lab));
+        self.frames += 1;
+        self.look(lab);
+        let is_overdue = |since: u32| self.frames - since > ANSWER_FRAMES;
+        if let Some((_, caption)) = self.unanswered.take_if(|(since, _)| is_overdue(*since)) {
+            self.findings.push(format!("unanswered gesture: {caption}"));
+        }
+        if self
+            .unannounced_since
+            .take_if(|since| is_overdue(*since))
+            .is_some()
+        {
+            self.findings
+                .push(format!("untold leader: {}", lab.caption().says));
+        }
+    }
+
+    /// Must be called after the visitor has acted, which may replace any caption at once.
+    pub(super) fn note_action(&mut self, lab: &Lab) {
+        (self.reader, self.earlier, self.unannounced_since) = Default::default();
+        self.look(lab);
+    }
+
+    pub(super) fn note_gesture(&mut self, lab: &Lab) {
+        let (facts, caption) = (Facts(lab.cluster()), text(lab));
+        if self.prints {
+            println!(
+                "{:16}> {:?}",
+                "",
+                lab.run().actions()[self.actions..]
+                    .iter()
+                    .map(|done| &done.action)
+                    .filter(|action| !matches!(action, Action::Configure { .. }))
+                    .collect::<Vec<_>>()
+            );
+        }
+        let has_faults = facts.has_cuts() || !facts.nodes(|node| !facts.runs(node)).is_empty();
+        // The first election needs no fault.
+        self.owes_cause = !has_faults && self.leader.is_some();
+        self.unanswered = Some((self.frames, caption));
+        self.note_action(lab);
+    }
+
+    fn look(&mut self, lab: &Lab) {
+        let (cluster, text) = (lab.cluster(), text(lab));
+        self.actions = lab.run().actions().len();
+        let before = self.judged.replace((lab.event(), text.clone()));
+        if before == self.judged {
+            return;
+        }
+        let leader = cluster
+            .leader()
+            .map(|leader| (leader, Facts(cluster).term(leader)));
+        if leader.map(|(_, term)| term) > self.leader.map(|(_, term)| term) {
+            if self.unannounced_since.replace(self.frames).is_some() {
+                self.findings.push(format!("untold leader: {text}"));
+            }
+            self.leader = leader;
+        }
+        self.findings.extend(judge::findings(&lab.caption(), cluster));
+        let clauses = judge::clauses(&lab.caption(), cluster);
+        // A caption about a restless cluster stands for all its leaders.
+        let announces = |clause: &Clause| {
+            clause.text == "The leader keeps changing"
+                || clause.kind == Some(Kind::Leader)
+                    && Some(clause.words.nodes[0][0]) == self.leader.map(|(node, _)| node)
+        };
+        if clauses.iter().any(announces) {
+            self.unannounced_since = None;
+        }
+        if before.is_none_or(|(_, before)| before != text) {
+            if self.prints {
+                println!(
+                    "{:5.1} s {:5} ms  {text}",
+                    f64::from(self.frames) / 10.0,
+                    lab.now().0 / 1_000
+                );
+            }
+            self.read(&clauses, &text);
+        }
+    }
+
+    fn read(&mut self, clauses: &[Clause], text: &str) {
+        let has = |kind| clauses.iter().any(|clause| clause.kind == Some(kind));
+        if has(Kind::Effect) || has(Kind::Leader) || has(Kind::Trouble) {
+            self.unanswered = None;
+        }
+        if has(Kind::Trouble) && self.owes_cause && !has(Kind::Cause) {
+            self.findings
+                .push(format!("late effect without its cause: {text}"));
+        }
+        self.owes_cause &= !has(Kind::Cause) && !has(Kind::Trouble);
+        // A number such as "three are needed" says nothing by itself.
+        let texts = clauses
+            .iter()
+            .map(|clause| clause.text.clone())
+            .filter(|text| !text.contains("needed"));
+        let texts: Vec<_> = texts.collect();
+        for repeated in texts
+            .iter()
+            .filter(|text| self.earlier.iter().all(|earlier| earlier.contains(text)))
+        {
+            self.findings.push(format!("repeated clause: {repeated}"));
+        }
+        self.earlier = [std::mem::take(&mut self.earlier[1]), texts];
+    }
+}

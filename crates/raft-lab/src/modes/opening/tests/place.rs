@@ -1,0 +1,76 @@
+//! The opening is a place: coming back to it loses no run, and no choice.
+
+use super::*;
+use crate::actions::replay::toggle;
+use crate::conditions::default_run;
+use crate::conditions::rule::{Rule, current_settings};
+use crate::saved::SavedRun;
+use raft_sim::Run;
+
+fn reloaded(lab: &Lab) -> Lab {
+    let saved = SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
+    let mut run = Run::open(saved.recording().unwrap()).unwrap();
+    run.seek_event(saved.event.unwrap());
+    let mut lab = Lab::with_default_run(Speed::AUTO);
+    lab.restore(saved, run);
+    lab
+}
+
+#[test]
+fn opening_goes_on_after_a_lesson_the_lab_or_a_reload() {
+    let mut lab = first_visit(Speed::AUTO);
+    play_until(&mut lab, |lab| lab.is_invited());
+    lab.next_sentence();
+    lab.play(true);
+    play_until(&mut lab, |lab| lab.is_invited());
+    let place = |lab: &Lab| (lab.recording(), lab.invitations().says, lab.address());
+    let before = place(&lab);
+    lab.begin_challenge(crate::modes::challenge::built_in(0).unwrap(), Some(0));
+    lab.show_opening();
+    assert_eq!(place(&lab), before);
+    lab.end_opening();
+    assert_eq!(lab.address(), None);
+    lab.show_opening();
+    assert_eq!(place(&lab), before);
+    let mut lab = reloaded(&lab);
+    lab.show_opening();
+    assert_eq!(place(&lab), before);
+    (0..30).for_each(|_| lab.previous_sentence());
+    assert_eq!(lab.invitations().sentence, Some(1));
+}
+
+#[test]
+fn opening_keeps_another_run_as_a_branch() {
+    let mut lab = Lab::new(default_run::settings(), 7, Speed::AUTO).unwrap();
+    lab.advance_to(Instant(1_000_000));
+    lab.toggle_link(NodeId(1), NodeId(2));
+    let own = lab.recording();
+    lab.show_opening();
+    assert!(lab.invitations().sentence == Some(1) && lab.notice().is_some());
+    lab.switch_back();
+    assert_eq!(lab.recording().actions, own.actions);
+}
+
+#[test]
+fn first_cut_tells_that_it_switches_rules_and_leaves_a_choice_alone() {
+    let rules_after_cut = |mut lab: Lab| {
+        lab.toggle_link(NodeId(1), NodeId(2));
+        let settings = current_settings(lab.cluster());
+        let is_told = lab
+            .notice()
+            .is_some_and(|notice| notice.text.contains("check-quorum off"));
+        (settings.pre_vote, settings.check_quorum, is_told)
+    };
+    let in_lab = || {
+        let mut lab = Lab::with_default_run(Speed::AUTO);
+        lab.advance_to(Instant(1_000_000));
+        lab
+    };
+    assert_eq!(rules_after_cut(in_lab()), (true, false, true));
+    let mut lab = in_lab();
+    toggle(&mut lab, Rule::PreVote);
+    toggle(&mut lab, Rule::PreVote);
+    assert_eq!(rules_after_cut(reloaded(&lab)), (false, true, false));
+    lab.reset();
+    assert_eq!(rules_after_cut(lab), (false, true, false));
+}

@@ -1,0 +1,24 @@
+//! What a sentence is about, so that the stage can let the rest recede.
+
+use raft_sim::{Index, NodeId};
+
+/// The default is the whole cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct About {
+    /// The entries from this index on.
+    pub first_entry: Option<Index>,
+    /// The followers whose logs the leader brings up to date.
+    pub followers: Vec<NodeId>,
+    pub is_election: bool,
+    /// The leader whose links the sentence suggests cutting.
+    pub links_of: Option<NodeId>,
+}
+
+impl About {
+    pub(super) fn entries_from(index: Option<Index>) -> Self {
+        Self {
+            first_entry: index,
+            ..Self::default()
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! Every clause that a caption can have in a run with stops and cuts, and when it is true.
+
+use super::Kind::{Cause, Effect, Leader, Plain, Trouble};
+use super::{Case, Claim};
+use raft_sim::raft::RoleReason;
+use raft_sim::{Action, Event, EventKind, NodeId, Observed, Role};
+
+/// For a rule of Raft or of the page, which holds in every cluster.
+const RULE: fn(&Case) -> bool = |_| true;
+
+#[rustfmt::skip]
+pub(super) const CLAIMS: &[Claim] = &[
+    // The opening.
+    (Plain, "First, the nodes elect a leader", |c| c.facts.leaders().is_empty()),
+    (Plain, "Each ring is a timer|Watch for the first to run out|A new term has a new color", RULE),
+    (Effect, "N asks the others for their votes|N asks for votes", |c| c.facts.campaigns(c.node(0))),
+    (Plain, "Its timer ran out, so it begins term #", |c| c.subject(|node| timed_out(c, node) && c.facts.term(node) == c.number(0))),
+    (Plain, "Its timer ran out first", |c| c.subject(|node| timed_out(c, node))),
+    (Effect, "The others vote for N", |c| c.facts.nodes(|voter| c.facts.has_voted(voter, c.node(0))).len() >= 2),
+    (Plain, "It needs # of the # votes, counting its own", counts_majority),
+    (Leader, "N is the leader|N takes over|N sends heartbeats|N is still the leader", |c| c.facts.leads(c.node(0))),
+    (Plain, "It marks the start of term # in every log", |c| c.subject(|node| c.facts.term(node) == c.number(0))),
+    (Plain, "Each dot refills a timer, so nobody starts an election|Every write goes through the leader", RULE),
+    (Plain, "It stays dashed until N knows of # copies: a majority", |c| c.number(0) == c.facts.majority()),
+    (Plain, "It now survives even if any # nodes fail", |c| c.facts.nodes(|node| c.facts.has(node, c.command())).len() as u64 > c.number(0)),
+    (Plain, "This is slow motion: each write takes a tenth of a second", RULE),
+    (Effect, "Writes stop, and the timers run down", |c| c.facts.leaders().is_empty()),
+    (Effect, "The cluster has a leader again, and CMD is still there", |c| c.subject(|node| c.facts.has(node, c.command()))),
+    (Effect, "The leader will send what it has missed", |c| c.subject(|node| hears_leader(c, node))),
+    (Effect, "Too few nodes are running|Two are no majority, so there is no leader", |c| running(c) < c.facts.majority()),
+    (Plain, "It takes # to elect or commit", |c| c.number(0) == c.facts.majority()),
+    (Plain, "Click or tap a gray node to restart it", RULE),
+    (Plain, "The client waits", |c| c.facts.0.is_writing()),
+    (Plain, "All nodes are followers, and there is no leader yet", |c| c.facts.nodes(|node| !c.facts.is(node, Role::Follower)).is_empty()),
+    (Plain, "The first node whose election timer runs out starts an election", RULE),
+
+    // Gestures.
+    (Plain, "You stopped N|N is stopped|This page has stopped NS( for you)?", |c| c.all(0, |node| !c.facts.runs(node))),
+    (Plain, "This page has stopped # nodes", |c| u64::from(c.facts.0.nodes()) - running(c) == c.number(0)),
+    (Plain, "(You|This page has) restarted NS|N is restarted|NS restart", |c| c.all(0, |node| c.facts.runs(node))),
+    (Plain, "You cut the link between N and N", |c| c.facts.is_cut(c.node(0), c.node(1))),
+    (Plain, "The link between N and N is cut", |c| c.facts.is_cut(c.node(0), c.node(1))),
+    (Plain, "You healed the link between N and N", |c| !c.facts.is_cut(c.node(0), c.node(1))),
+    (Plain, "You cut # links|# links are cut|This page has cut a link", |c| c.facts.has_cuts()),
+    (Plain, "You healed # links|# links are healed", RULE),
+    (Plain, "(You|This page has) split the network|The network is split", |c| c.facts.has_cuts()),
+    (Plain, "(You|This page has) healed all links|All links are healed", |c| !c.facts.has_cuts()),
+    (Plain, "NS on one side|NS on the other", |c| is_side(c, 0)),
+    (Plain, r"The groups are NS \| NS( \| NS)?( \| NS)?( \| NS)?( \| NS)?( \| NS)?", |c| (0..c.words.nodes.len()).all(|gap| is_side(c, gap))),
+    (Plain, "It keeps only what is on its disk|It starts with what is on its disk|They start with what is on their disks", RULE),
+    (Plain, "It was leader of term #", |c| c.subject(|node| c.facts.has_won(node, c.number(0)))),
+    (Plain, "The rings are timers: when one runs out, its node starts an election", RULE),
+
+    // What follows from them.
+    (Effect, "Nothing changes for N and N: followers talk only to the leader", |c| (0..2).all(|gap| follows(c, c.node(gap)))),
+    (Effect, "Nothing changes: followers talk only to the leader", |c| c.facts.nodes(|node| c.facts.runs(node) && !follows(c, node)).len() == 1),
+    (Plain, "Try a link of N", |c| c.facts.working_leader() == Some(c.node(0))),
+    (Effect, "Nothing changes, because N is not running", |c| !c.facts.runs(c.node(0))),
+    (Effect, "N no longer hears N", |c| !c.facts.can_talk(c.node(0), c.node(1)) && c.facts.leads(c.node(1))),
+    (Effect, "N still reaches a majority", |c| c.facts.leads(c.node(0)) && c.facts.has_majority(c.node(0))),
+    (Effect, "N reaches no majority", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
+    (Effect, "N reaches N again", |c| c.facts.leads(c.node(0)) && c.facts.can_talk(c.node(0), c.node(1))),
+    (Effect, "N reaches every running node again", |c| c.facts.leads(c.node(0)) && !c.facts.has_cuts()),
+    (Effect, "The leaders NS hear each other again, and the newest term wins", |c| c.words.nodes[0] == c.facts.leaders() && !c.facts.has_cuts()),
+    (Effect, "N and N can no longer vote for each other", |c| c.facts.is_cut(c.node(0), c.node(1))),
+    (Effect, "N and N can vote for each other again", |c| c.facts.can_talk(c.node(0), c.node(1))),
+    (Effect, "There is no leader, and it takes # votes to elect one", |c| c.facts.leaders().is_empty() && c.number(0) == c.facts.majority()),
+
+    // Elections.
+    (Trouble, "N starts an election", |c| c.facts.campaigns(c.node(0))),
+    (Trouble, "NS start an election", |c| c.all(0, |node| timed_out(c, node) && c.facts.runs(node)) && !c.facts.nodes(|node| c.facts.campaigns(node)).is_empty()),
+    (Plain, "Term # had no winner, and its timer ran out", |c| c.facts.nodes(|node| c.facts.has_won(node, c.number(0))).is_empty()),
+    (Plain, "It did not hear from a leader before its election timer ran out", |c| c.subject(|node| timed_out(c, node))),
+    (Plain, "They did not hear from a leader before their election timers ran out", |c| are_several(c) && c.subjects().iter().all(|node| timed_out(c, *node))),
+    (Trouble, "N asks whether it could take over", |c| c.facts.is(c.node(0), Role::PreCandidate)),
+    (Plain, "It no longer hears N|This pre-vote raises no term", |c| c.subject(|node| timed_out(c, node))),
+    (Effect, "N is refused", |c| !c.facts.leads(c.node(0)) && !c.facts.is(c.node(0), Role::Candidate) && was_refused(c, c.node(0))),
+    (Plain, "Its log is behind, so N stays leader", |c| c.facts.leads(c.node(0)) && c.subject(|node| c.facts.last(node) < c.facts.last(c.node(0)))),
+    (Plain, "The others still hear N", |c| c.facts.working_leader() == Some(c.node(0))),
+    (Plain, "Its log is up to date, so the others agreed", |c| c.subject(|node| c.facts.is(node, Role::Candidate))),
+    (Effect, "N follows N again", |c| c.facts.0.node(c.node(0)).unwrap().status.leader == Some(c.node(1))),
+    (Plain, "It has raised no term, so N stays leader", |c| c.facts.leads(c.node(0))),
+    (Leader, "N is leader of term #", leads_term),
+    (Plain, "N is still leader of term #", leads_term),
+    (Plain, "NS are still leaders of older terms", |c| c.all(0, |node| c.facts.leads(node) && Some(node) != c.facts.0.leader())),
+    (Plain, "NS voted for it", |c| c.subject(|node| c.all(0, |voter| c.facts.has_voted(voter, node)))),
+    (Plain, "NS voted for N", |c| c.all(0, |voter| c.facts.has_voted(voter, c.node(1)))),
+    (Plain, "NS (was also a candidate|were also candidates)", |c| c.all(0, |node| timed_out(c, node))),
+    (Plain, "NS refused N, whose log is behind", |c| c.all(0, |voter| c.facts.has_refused(voter, c.node(1)))),
+    (Plain, "NS (has|have) voted for N", |c| c.all(0, |voter| voter == c.node(1) || c.facts.has_voted(voter, c.node(1)))),
+    (Plain, "N has voted for itself", |c| timed_out(c, c.node(0))),
+    (Plain, "N refused as the leader|NS refused, having just heard from leader N|NS cannot vote yet", refused_a_subject),
+    (Plain, "NS (was|were) already in term #", |c| c.all(0, |node| c.facts.term(node) >= c.number(0))),
+    (Effect, "NS keeps? asking for votes", |c| c.all(0, |node| c.facts.runs(node) && !c.facts.leads(node) && timed_out(c, node))),
+    (Effect, "NS (does|do) not get enough votes in term #", |c| c.all(0, |node| !c.facts.has_won(node, c.number(0)))),
+    (Effect, "Split vote in term #", |c| c.facts.nodes(|node| c.facts.has_won(node, c.number(0))).is_empty()),
+    (Plain, "NS got # votes? each|N got # votes?((, | and )N got # votes?)+", |c| c.words.numbers.iter().all(|votes| *votes < c.facts.majority())),
+    (Plain, "# votes are needed|# are needed|needed: #", |c| c.number(0) == c.facts.majority()),
+    (Plain, "Their timers ran out too close together", RULE),
+    (Effect, "Only NS can (vote|store it)", |c| c.words.nodes[0].iter().any(|node| c.facts.reach(*node) == c.words.nodes[0])),
+    (Effect, "No candidate can reach enough voters", |c| c.subjects().iter().all(|node| !c.facts.has_majority(*node))),
+    (Plain, "Too few nodes answer", |c| c.subjects().iter().all(|node| !c.facts.leads(*node))),
+    (Effect, "Its link to N is cut", |c| c.subjects().iter().any(|node| c.facts.is_cut(*node, c.node(0)))),
+    (Effect, "N gives up its election", |c| c.all(0, |node| !c.facts.leads(node))),
+    (Plain, "It has heard from N", |c| c.subject(|node| c.facts.term(node) == c.facts.term(c.node(0)))),
+    (Plain, "A pre-vote raises no term, so nobody was disturbed", RULE),
+    (Trouble, "N steps down", |c| !c.facts.leads(c.node(0))),
+    (Leader, "N has won term #", |c| c.facts.has_won(c.node(0), c.number(0))),
+    (Plain, "Failed elections took N to term #", |c| c.facts.term(c.node(0)) >= c.number(0)),
+    (Plain, "All adopt that term, but only an up-to-date log can win it|Pre-vote prevents this", RULE),
+    (Plain, "It has not heard from a majority for too long", |c| c.subject(|node| lost_quorum(c, node))),
+
+    // Late effects.
+    (Cause, "The split (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
+    (Cause, "The cut link (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
+    (Cause, "Stopping N (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) })),
+
+    // States.
+    (Effect, "No majority: # of # nodes (is|are) running", |c| c.words.numbers == [running(c), c.facts.0.nodes().into()] && running(c) < c.facts.majority()),
+    (Effect, "No majority: no node reaches more than # of # nodes, including itself", |c| {
+        c.facts.0.node_ids().map(|node| c.facts.reach(node).len() as u64).max() == Some(c.number(0)) && c.number(0) < c.facts.majority()
+    }),
+    (Plain, "Without a majority, no leader can be elected and nothing can be committed", RULE),
+    (Leader, "There are # leaders, but only N can commit", |c| {
+        c.facts.leaders().len() as u64 == c.number(0) && c.facts.working_leader() == Some(c.node(0))
+    }),
+    (Plain, "N has no majority, so its CMD stays dashed", |c| {
+        !c.facts.has_majority(c.node(0)) && c.facts.copies(c.node(0), c.command()).iter().any(|entry| !entry.committed_by_leader)
+    }),
+    (Plain, "NS (has|have) no majority, and (has|have) not heard of the newer term", |c| c.all(0, |node| c.facts.leads(node) && !c.facts.has_majority(node))),
+    (Effect, "NS falls? behind", |c| c.facts.0.leader().is_some_and(|leader| c.all(0, |node| c.facts.last(node) != c.facts.last(leader)))),
+    (Plain, "It is not running", |c| c.subject(|node| !c.facts.runs(node))),
+    (Plain, "N cannot reach them", |c| are_several(c) && c.subjects().iter().all(|node| !c.facts.can_talk(c.node(0), *node))),
+    (Plain, "The others are still a majority", |c| c.facts.working_leader().is_some()),
+    (Effect, "The leader keeps changing|A node that cannot hear it raises the term, so it must step down", |c| c.facts.has_cuts()),
+    (Effect, "N cannot commit, and will not step down", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
+    (Plain, "N could win an election, but still hears N", |c| c.facts.can_win(c.node(0)) && c.facts.can_talk(c.node(0), c.node(1))),
+    (Effect, "No node can win an election|Those that reach a majority have logs that are behind", |c| c.facts.nodes(|node| c.facts.can_win(node)).is_empty()),
+    (Plain, "No setting cures that", RULE),
+
+    // Writes.
+    (Effect, "The client (keeps|starts) writing", |c| c.facts.0.is_writing()),
+    (Effect, "The client stops writing", |c| !c.facts.0.is_writing()),
+    (Plain, "It counts n up, one write at a time", RULE),
+    (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
+    (Trouble, "Writes have stopped", |c| c.facts.is_waiting()),
+    (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
+    (Effect, r"Writes resumed after [\d.]+ s", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. }))),
+    (Plain, "No confirmed write was lost", |c| c.facts.0.violations().next().is_none()),
+    (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
+    (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
+    (Plain, "N is not the leader and points to N|N named N as the leader", |c| has_sent_away(c, c.node(0))),
+    (Plain, "N rejects it and cannot say who leads, so the client will try the next node", |c| has_sent_away(c, c.node(0))),
+    (Plain, "(The last node|N) did not answer in time|N could not confirm it|Only a leader can accept it", |c| is_open(c, c.command())),
+    (Effect, "N copies CMD to the others", |c| c.facts.leads(c.node(0)) && c.facts.has(c.node(0), c.command())),
+    (Plain, "It is committed once N knows that # of the # store it", counts_majority),
+    (Plain, "Enough disks store it, but it is from term #: an entry of term #, such as .*", |c| c.number(0) < c.number(1)),
+    (Effect, "CMD is committed|CMD is applied only once|The client has its answer to CMD", |c| c.facts.is_committed(c.command())),
+    (Plain, "A majority stores it: NS confirmed first", |c| c.words.nodes[0].len() as u64 >= c.facts.majority() && c.all(0, |node| c.facts.has(node, c.command()))),
+    (Plain, "Entry # of term # commits everything before it|That is why a new leader adds an empty .start. entry", RULE),
+    (Plain, "Entry # has the serial number of entry #, so N answers with the saved result", |c| c.facts.copies(c.node(0), c.command()).len() > 1),
+    (Effect, "N answers the client|It came from N", |c| c.facts.0.submissions().any(|one| one.state.is_settled())),
+    (Plain, "N had accepted CMD first|Another node answers only because the client asked again", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
+    (Effect, "CMD (is stuck|waits for a leader|may be lost)", |c| !c.facts.is_committed(c.command())),
+    (Effect, "CMD will be replaced|Another leader has committed an entry in its place", |c| {
+        c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).iter().any(|entry| !entry.committed_by_leader))
+    }),
+    (Plain, "N is the leader and does not have it", |c| c.facts.leads(c.node(0)) && !c.facts.has(c.node(0), c.command())),
+    (Plain, "NS (has it in its log|have it in their logs)", |c| c.all(0, |node| c.facts.has(node, c.command()))),
+    (Plain, "Only NS (has it|have it, and none of them is running)", |c| c.facts.nodes(|node| c.facts.has(node, c.command()) && c.facts.runs(node)).is_empty()),
+    (Plain, "No node has it in its log", |c| c.facts.nodes(|node| c.facts.has(node, c.command())).is_empty()),
+    (Effect, "CMD(, CMD)?( and CMD)? (is|are) lost|# commands are lost|Nobody was promised CMD: it was never committed", |c| !c.facts.is_committed(c.command())),
+    (Plain, "(It was|They were) never committed, so the client was promised nothing", |c| !c.facts.is_committed(c.command())),
+    (Effect, "The second client gives up on CMD|It got no confirmation", |c| !is_open(c, c.command())),
+
+    // Catching up, and repairs.
+    (Effect, "NS (is|are) catching up", |c| c.facts.0.leader().is_some_and(|leader| c.all(0, |node| c.facts.last(node) != c.facts.last(leader)))),
+    (Plain, "N sends what NS missed", |c| c.all(1, |node| c.facts.can_talk(c.node(0), node))),
+    (Effect, "NS (has|have) caught up", |c| c.all(0, |node| c.facts.runs(node))),
+    (Plain, "It got (# entr(y|ies)|a snapshot) from N", |c| c.subject(|node| c.facts.can_talk(c.node(0), node))),
+    (Plain, "N sent what they missed", are_several),
+    (Effect, "N has repaired N's log", |c| c.facts.events(c.node(1)).any(|event| matches!(event, Event::Truncated { leader, .. } if *leader == c.node(0)))),
+    (Plain, "N's CMD in entry # was never committed(, so it is replaced)?", |c| {
+        let mut copies = c.facts.0.node_ids().flat_map(|node| c.facts.copies(node, c.command()));
+        // A retry can get the same index in a later term.
+        let struck = c.facts.events(c.node(0)).find_map(|event| match event {
+            Event::Truncated { last, .. } => Some(last.term),
+            _ => None,
+        });
+        !copies.any(|entry| entry.committed_by_leader && entry.id.index.0 == c.number(0) && Some(entry.id.term) <= struck)
+    }),
+    (Plain, "N's CMD was never committed, so nobody was promised it", |c| !c.facts.is_committed(c.command())),
+    (Plain, "The client's retry was", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
+    (Plain, "They agreed up to entry #, so N replaced the rest", |c| truncated_from(c, c.number(0) + 1)),
+    (Plain, "They differed from the first entry on, so N replaced its whole log", |c| truncated_from(c, 1)),
+
+    // Settings.
+    (Plain, "(Pre-vote|Check-quorum) is now (on|off)(, and check-quorum off)?", |c| c.facts.has_acted(|action| matches!(action, Action::Configure { .. }))),
+    (Plain, "Nodes ask before they start an election|A leader without a majority (stays|steps down)", RULE),
+];
+
+fn running(c: &Case) -> u64 {
+    c.facts.nodes(|node| c.facts.runs(node)).len() as u64
+}
+
+fn counts_majority(c: &Case) -> bool {
+    c.words.numbers
+        == [
+            c.facts.majority(),
+            c.facts.0.configuration().voters().len() as u64,
+        ]
+}
+
+fn leads_term(c: &Case) -> bool {
+    c.facts.leads(c.node(0)) && c.facts.term(c.node(0)) == c.number(0)
+}
+
+fn are_several(c: &Case) -> bool {
+    c.subjects().len() > 1
+}
+
+fn is_side(c: &Case, gap: usize) -> bool {
+    let others = c.facts.nodes(|node| !c.words.nodes[gap].contains(&node));
+    c.all(gap, |node| {
+        others.iter().all(|other| c.facts.is_cut(node, *other))
+    })
+}
+
+fn hears_leader(c: &Case, node: NodeId) -> bool {
+    (c.facts.working_leader()).is_some_and(|leader| c.facts.can_talk(leader, node))
+}
+
+fn follows(c: &Case, node: NodeId) -> bool {
+    c.facts.is(node, Role::Follower) && hears_leader(c, node)
+}
+
+fn has_changed_role(c: &Case, node: NodeId, is_reason: fn(&RoleReason) -> bool) -> bool {
+    (c.facts.events(node)).any(|event| matches!(event, Event::RoleChanged { why, .. } if is_reason(why)))
+}
+
+fn timed_out(c: &Case, node: NodeId) -> bool {
+    has_changed_role(c, node, |why| matches!(why, RoleReason::ElectionTimeout { .. }))
+}
+
+fn lost_quorum(c: &Case, node: NodeId) -> bool {
+    has_changed_role(c, node, |why| matches!(why, RoleReason::NoQuorum { .. }))
+}
+
+fn was_refused(c: &Case, node: NodeId) -> bool {
+    !c.facts.nodes(|voter| c.facts.has_refused(voter, node)).is_empty()
+}
+
+fn refused_a_subject(c: &Case) -> bool {
+    c.all(0, |voter| {
+        c.subjects().iter().any(|node| c.facts.has_refused(voter, *node))
+    })
+}
+
+fn has_sent_away(c: &Case, node: NodeId) -> bool {
+    (c.facts.records())
+        .any(|record| record.node == Some(node) && matches!(record.what, EventKind::SentAway { .. }))
+}
+
+fn truncated_from(c: &Case, index: u64) -> bool {
+    (c.facts.events(c.node(0)))
+        .any(|event| matches!(event, Event::Truncated { first, .. } if first.index.0 == index))
+}
+
+fn is_open(c: &Case, command: &str) -> bool {
+    let typed = command.replace(['=', '+'], " ");
+    (c.facts.0.submissions()).any(|one| !one.state.is_settled() && one.command.to_string().ends_with(&typed))
+}
+
+const fn is_cut(action: &Action) -> bool {
+    matches!(action, Action::CutBoth { .. } | Action::Partition { .. })
+}

@@ -1,0 +1,129 @@
+//! What the judge asks about a cluster. It shares no code with the story.
+
+use crate::story::entry::short_content;
+use raft_sim::{
+    Action, Cluster, EntryView, Event, EventKind, Index, LogId, NodeId, Observed, Record, Role, Running,
+};
+
+#[derive(Clone, Copy)]
+pub(crate) struct Facts<'a>(pub(crate) &'a Cluster);
+
+impl<'a> Facts<'a> {
+    pub(crate) fn nodes(self, holds: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
+        self.0.node_ids().filter(|node| holds(*node)).collect()
+    }
+
+    pub(crate) fn runs(self, node: NodeId) -> bool {
+        self.0.running(node) == Some(Running::Running)
+    }
+
+    pub(crate) fn is(self, node: NodeId, role: Role) -> bool {
+        self.runs(node) && self.0.role(node) == Some(role)
+    }
+
+    pub(crate) fn leads(self, node: NodeId) -> bool {
+        self.is(node, Role::Leader)
+    }
+
+    pub(crate) fn campaigns(self, node: NodeId) -> bool {
+        self.is(node, Role::Candidate) || self.is(node, Role::PreCandidate)
+    }
+
+    pub(crate) fn leaders(self) -> Vec<NodeId> {
+        self.nodes(|node| self.leads(node))
+    }
+
+    pub(crate) fn term(self, node: NodeId) -> u64 {
+        self.0.node(node).unwrap().status.term.0
+    }
+
+    pub(crate) fn last(self, node: NodeId) -> LogId {
+        self.0.node(node).unwrap().status.last
+    }
+
+    pub(crate) fn is_cut(self, a: NodeId, b: NodeId) -> bool {
+        (self.0.links()).any(|link| link.cut && [(a, b), (b, a)].contains(&(link.from, link.to)))
+    }
+
+    pub(crate) fn has_cuts(self) -> bool {
+        self.0.links().any(|link| link.cut)
+    }
+
+    pub(crate) fn can_talk(self, a: NodeId, b: NodeId) -> bool {
+        self.runs(a) && self.runs(b) && !self.is_cut(a, b)
+    }
+
+    /// The running nodes that `from` can talk to, with itself.
+    pub(crate) fn reach(self, from: NodeId) -> Vec<NodeId> {
+        self.nodes(|to| self.can_talk(from, to))
+    }
+
+    pub(crate) fn majority(self) -> u64 {
+        self.0.configuration().voters().len() as u64 / 2 + 1
+    }
+
+    pub(crate) fn has_majority(self, node: NodeId) -> bool {
+        self.reach(node).len() as u64 >= self.majority()
+    }
+
+    /// The leader of the latest term, if a majority can hear it.
+    pub(crate) fn working_leader(self) -> Option<NodeId> {
+        self.0.leader().filter(|leader| self.has_majority(*leader))
+    }
+
+    pub(crate) fn can_win(self, node: NodeId) -> bool {
+        let voters = self.nodes(|voter| self.can_talk(node, voter) && self.last(voter) <= self.last(node));
+        voters.len() as u64 >= self.majority()
+    }
+
+    pub(crate) fn copies(self, node: NodeId, command: &str) -> Vec<EntryView> {
+        let entries = (1..=self.last(node).index.0).filter_map(|index| self.0.entry(node, Index(index)));
+        entries.filter(|entry| short_content(entry) == command).collect()
+    }
+
+    pub(crate) fn has(self, node: NodeId, command: &str) -> bool {
+        !self.copies(node, command).is_empty()
+    }
+
+    pub(crate) fn is_committed(self, command: &str) -> bool {
+        let mut copies = self.0.node_ids().flat_map(|node| self.copies(node, command));
+        copies.any(|entry| entry.committed_by_leader)
+    }
+
+    pub(crate) fn is_waiting(self) -> bool {
+        self.0.submissions().any(|one| !one.state.is_settled())
+    }
+
+    /// Newest first.
+    pub(crate) fn records(self) -> impl Iterator<Item = &'a Record> {
+        self.0.journal().iter().rev()
+    }
+
+    /// The events of a node's core, newest first.
+    pub(crate) fn events(self, node: NodeId) -> impl Iterator<Item = &'a Event> {
+        self.records().filter_map(move |record| match &record.what {
+            EventKind::Node(event) if record.node == Some(node) => Some(event),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn has_acted(self, is_it: impl Fn(&Action) -> bool) -> bool {
+        (self.records()).any(|record| matches!(&record.what, EventKind::Acted(action) if is_it(action)))
+    }
+
+    pub(crate) fn has_won(self, node: NodeId, won: u64) -> bool {
+        let mut events = self.events(node);
+        events
+            .any(|event| matches!(event, Event::RoleChanged { to: Role::Leader, term, .. } if term.0 == won))
+    }
+
+    pub(crate) fn has_voted(self, voter: NodeId, node: NodeId) -> bool {
+        let mut events = self.events(voter);
+        events.any(|event| matches!(event, Event::VoteGranted { candidate, .. } if *candidate == node))
+    }
+
+    pub(crate) fn has_refused(self, voter: NodeId, node: NodeId) -> bool {
+        let mut events = self.events(voter);
+        events.any(|event| matches!(event, Event::VoteRefused { candidate, .. } if *candidate == node))
+    }
+}

@@ -1,0 +1,111 @@
+//! What follows at once from a stop, a restart, a cut or a heal, even if that is nothing.
+
+mod texts;
+
+use super::network::Network;
+use crate::story::texts::link_is_cut;
+use raft_sim::{Action, NodeId};
+
+#[derive(Clone, Debug)]
+pub(super) struct Consequence {
+    pub(super) text: String,
+    /// The leader, if a cut has missed its links.
+    pub(super) missed_leader: Option<NodeId>,
+}
+
+impl Consequence {
+    /// `network` already has the links that the action leaves, but not yet the state of the node that it stops or starts.
+    pub(super) fn of(action: &Action, network: &Network) -> Option<Self> {
+        if !network.tells_consequences || network.is_joint() {
+            return None;
+        }
+        let mut missed_leader = None;
+        let text = match *action {
+            Action::CutBoth { a, b } | Action::MendBoth { a, b } if !network.runs(a) || !network.runs(b) => {
+                texts::is_not_running(if network.runs(a) { b } else { a })
+            }
+            Action::CutBoth { a, b } if are_followers(&[a, b], network) => {
+                missed_leader = network.working_leader();
+                format!(
+                    "{}. {}",
+                    texts::nothing_changes_for(a, b),
+                    texts::try_link_of(missed_leader?)
+                )
+            }
+            Action::MendBoth { a, b } if are_followers(&[a, b], network) => texts::nothing_changes_for(a, b),
+            Action::CutBoth { a, b } => match leader_and_other(a, b, network) {
+                Some((leader, other)) => format!(
+                    "{}. {}",
+                    texts::no_longer_hears(other, leader),
+                    majority(leader, None, network)
+                ),
+                None => texts::cannot_vote(a, b),
+            },
+            Action::MendBoth { a, b } => match leader_and_other(a, b, network) {
+                Some((leader, other)) => texts::reaches_again(leader, other),
+                None => texts::can_vote(a, b),
+            },
+            Action::Partition { .. } => leadership(None, network),
+            Action::MendAll => match network.running_leaders()[..] {
+                [] => texts::no_leader(network.needed()),
+                [_] if !network.has_healed_leader => texts::NOTHING_CHANGES.into(),
+                [(leader, _)] => texts::reaches_all(leader),
+                ref leaders => texts::leaders_meet(&Vec::from_iter(leaders.iter().map(|(node, _)| *node))),
+            },
+            // The election that follows has its own line.
+            Action::Stop { node }
+                if network
+                    .running_leaders()
+                    .iter()
+                    .all(|(leader, _)| *leader == node)
+                    && network.leads(node).is_some() =>
+            {
+                return None;
+            }
+            Action::Stop { node } => leadership(Some(node), network),
+            Action::Restart { node } => match network.running_leaders().last() {
+                Some((leader, _)) if network.is_cut(*leader, node) => link_is_cut(*leader),
+                Some((leader, _)) => texts::reaches_again(*leader, node),
+                None => texts::no_leader(network.needed()),
+            },
+            _ => return None,
+        };
+        Some(Self { text, missed_leader })
+    }
+}
+
+fn are_followers(nodes: &[NodeId], network: &Network) -> bool {
+    network.working_leader().is_some_and(|leader| {
+        let follows = |node: &NodeId| {
+            network.leads(*node).is_none() && !network.campaigns(*node) && network.can_talk(leader, *node)
+        };
+        nodes.iter().all(follows)
+    })
+}
+
+/// Returns the newest leader among the two nodes, and the other node.
+fn leader_and_other(a: NodeId, b: NodeId, network: &Network) -> Option<(NodeId, NodeId)> {
+    let (leader, other) = if network.leads(a) > network.leads(b) {
+        (a, b)
+    } else {
+        (b, a)
+    };
+    network.leads(leader).map(|_| (leader, other))
+}
+
+/// Says whether the newest leader can go on without the node that stops.
+fn leadership(stopped: Option<NodeId>, network: &Network) -> String {
+    let leaders = network.running_leaders();
+    match leaders.iter().rfind(|(leader, _)| Some(*leader) != stopped) {
+        Some((leader, _)) => majority(*leader, stopped, network),
+        None => texts::no_leader(network.needed()),
+    }
+}
+
+fn majority(leader: NodeId, stopped: Option<NodeId>, network: &Network) -> String {
+    let reached = network
+        .reach(leader)
+        .into_iter()
+        .filter(|node| Some(*node) != stopped);
+    texts::reaches_majority(leader, reached.count() >= network.needed() as usize)
+}

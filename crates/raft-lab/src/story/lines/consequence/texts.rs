@@ -1,0 +1,88 @@
+//! Texts for what follows from a gesture.
+
+use crate::i18n::Text;
+use crate::say;
+use crate::story::texts::{names, number};
+use raft_sim::{NodeId, node_name};
+
+pub(super) const NOTHING_CHANGES: Text = Text::new(
+    "Nothing changes: followers talk only to the leader",
+    "Nichts ändert sich: Follower sprechen nur mit dem Leader",
+);
+pub(super) fn nothing_changes_for(a: NodeId, b: NodeId) -> String {
+    let (a, b) = (node_name(a), node_name(b));
+    say!(
+        "Nothing changes for {a} and {b}: followers talk only to the leader",
+        "Für {a} und {b} ändert sich nichts: Follower sprechen nur mit dem Leader"
+    )
+}
+pub(super) fn try_link_of(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!("Try a link of {leader}", "Versuch eine von {leader}")
+}
+pub(super) fn is_not_running(node: NodeId) -> String {
+    let node = node_name(node);
+    say!(
+        "Nothing changes, because {node} is not running",
+        "Nichts ändert sich, denn {node} läuft nicht"
+    )
+}
+pub(super) fn no_longer_hears(node: NodeId, leader: NodeId) -> String {
+    let (node, leader) = (node_name(node), node_name(leader));
+    say!(
+        "{node} no longer hears {leader}",
+        "{node} hört {leader} nicht mehr"
+    )
+}
+pub(super) fn reaches_again(leader: NodeId, node: NodeId) -> String {
+    let (leader, node) = (node_name(leader), node_name(node));
+    say!("{leader} reaches {node} again", "{leader} erreicht {node} wieder")
+}
+pub(super) fn reaches_all(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "{leader} reaches every running node again",
+        "{leader} erreicht wieder alle laufenden Knoten"
+    )
+}
+pub(super) fn cannot_vote(a: NodeId, b: NodeId) -> String {
+    let (a, b) = (node_name(a), node_name(b));
+    say!(
+        "{a} and {b} can no longer vote for each other",
+        "{a} und {b} können nicht mehr füreinander stimmen"
+    )
+}
+pub(super) fn can_vote(a: NodeId, b: NodeId) -> String {
+    let (a, b) = (node_name(a), node_name(b));
+    say!(
+        "{a} and {b} can vote for each other again",
+        "{a} und {b} können wieder füreinander stimmen"
+    )
+}
+pub(super) fn leaders_meet(leaders: &[NodeId]) -> String {
+    let who = names(leaders);
+    say!(
+        "The leaders {who} hear each other again, and the newest term wins",
+        "Die Leader {who} hören einander wieder, und der neueste Term gewinnt"
+    )
+}
+pub(super) fn no_leader(needed: u32) -> String {
+    let votes = number(needed);
+    match needed {
+        1 => say!("There is no leader", "Es gibt keinen Leader"),
+        _ => say!(
+            "There is no leader, and it takes {votes} votes to elect one",
+            "Es gibt keinen Leader, und eine Wahl braucht {votes} Stimmen"
+        ),
+    }
+}
+pub(super) fn reaches_majority(leader: NodeId, has_majority: bool) -> String {
+    let leader = node_name(leader);
+    match has_majority {
+        true => say!(
+            "{leader} still reaches a majority",
+            "{leader} erreicht noch eine Mehrheit"
+        ),
+        false => say!("{leader} reaches no majority", "{leader} erreicht keine Mehrheit"),
+    }
+}

@@ -1,0 +1,55 @@
+//! The fault that has ended, but still explains an election or a delayed write.
+
+pub(super) mod texts;
+
+use super::network::Network;
+use raft_sim::{Action, Instant, Micros, NodeId};
+
+/// A cluster that is calm this long after the end of a fault has got over it.
+const RECOVERY: Micros = Micros::from_millis(500);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fault {
+    Split,
+    CutLink,
+    Stop(NodeId),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct EndedFault {
+    pub(super) fault: Fault,
+    pub(super) at: Instant,
+}
+
+impl EndedFault {
+    /// Returns the fault that matters after an action, given the `network` before it.
+    pub(super) fn after(action: &Action, at: Instant, network: &Network) -> Option<Self> {
+        let has_leader = network.working_leader().is_some();
+        let fault = match *action {
+            Action::MendBoth { a, b } if network.has_other_cuts(a, b) => return None,
+            Action::MendAll | Action::MendBoth { .. } if network.parts().len() > 1 => Fault::Split,
+            Action::MendAll | Action::MendBoth { .. }
+                if network.has_cut_leader() || !has_leader && network.lost_leader.is_none() =>
+            {
+                Fault::CutLink
+            }
+            Action::MendAll | Action::MendBoth { .. } if !has_leader => Fault::Stop(network.lost_leader?),
+            Action::Restart { node } if !has_leader && network.parts().len() == 1 => {
+                Fault::Stop(network.lost_leader.unwrap_or(node))
+            }
+            Action::MendAll
+            | Action::MendBoth { .. }
+            | Action::Restart { .. }
+            | Action::Submit { .. }
+            | Action::KeepWriting { .. }
+            | Action::StopWriting => return network.ended_fault,
+            _ => return None,
+        };
+        // The first election needs no fault.
+        (network.last_leader_term().0 > 0).then_some(Self { fault, at })
+    }
+
+    pub(super) fn is_past(self, now: Instant, network: &Network) -> bool {
+        now.since(self.at) > RECOVERY && network.is_calm()
+    }
+}

@@ -1,0 +1,92 @@
+// The opening off the invited path: as a place to come back to, at the reader's pace, and with any first click.
+import { expect, loadAfresh, test, travel, type Lab } from "./lab.ts";
+
+const caption = (lab: Lab) => lab.page.locator("[data-caption]");
+const opening = (lab: Lab) => lab.page.locator(".app[data-newcomer]");
+
+async function arrive(lab: Lab): Promise<void> {
+  await lab.page.goto("./");
+  await expect(lab.nodes()).toHaveCount(5);
+}
+
+test("the opening goes on after the tour, the lab, another tab and a reload", async ({ lab, page }) => {
+  await arrive(lab);
+  await expect(page).toHaveURL(/#opening$/);
+  await lab.skipToInvitation();
+  await lab.node("B").click();
+  const isBack = async (from: string) => {
+    await expect(opening(lab), from).toBeVisible();
+    await expect(lab.node("B"), from).toHaveAttribute("data-state", "stopped");
+    await expect(page, from).toHaveURL(/#opening$/);
+  };
+  await page.locator('[data-door="tour"]').click();
+  await expect(page.locator(".course")).toBeVisible();
+  await travel(page, "back");
+  await isBack("the tour");
+  await page.locator('[data-place="gallery"]').click();
+  await expect(opening(lab)).toHaveCount(0);
+  await lab.command("opening").click();
+  await isBack("the cards");
+  await lab.command("show-all").click();
+  await expect(opening(lab)).toHaveCount(0);
+  await travel(page, "back");
+  await isBack("the lab");
+  await page.reload();
+  await isBack("a reload");
+});
+
+test("the logo leads to the opening from a run of one's own, which is kept", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", nodes: 3, speed: "1" });
+  await lab.leader();
+  await lab.node("C").click();
+  await lab.command("opening").click();
+  await expect(caption(lab)).toContainText("First, the nodes elect a leader");
+  await page.locator('[data-notice] [data-command="previous-branch"]').click();
+  await expect(opening(lab)).toHaveCount(0);
+  await expect(lab.nodes()).toHaveCount(3);
+  await expect(lab.node("C")).toHaveAttribute("data-state", "stopped");
+  await loadAfresh(page, "./#opening");
+  await expect(opening(lab)).toBeVisible();
+  await expect(lab.nodes()).toHaveCount(5);
+});
+
+test("after Next, a sentence waits for its reader, until they act", async ({ lab }) => {
+  await arrive(lab);
+  await lab.command("next-sentence").click();
+  await lab.expectPaused();
+  await expect(caption(lab)).toContainText("A asks the others");
+  await expect(lab.command("next-sentence")).toHaveClass(/strong/);
+  await lab.node("B").click();
+  await lab.expectPlaying();
+});
+
+test("a cut between followers says why nothing changes, and offers the leader's links", async ({ lab, page }) => {
+  await arrive(lab);
+  await lab.skipToInvitation();
+  await lab.clickLink("B-E");
+  await expect(caption(lab)).toContainText("followers talk only to the leader");
+  await expect(page.locator("[data-sign]")).toContainText("pre-vote");
+  expect(await page.locator("[data-offered]").evaluateAll((links) => links.map((link) => link.getAttribute("data-link")))).toEqual(["A-B", "A-C", "A-D", "A-E"]);
+  await page.screenshot({ path: "results/screens/follower-link.png" });
+  await lab.command("remedy").click();
+  await expect(lab.link("A-C")).toHaveAttribute("data-cut", "both");
+  await expect(page.locator("[data-offered]")).toHaveCount(0);
+});
+
+test("a repair shows nextIndex, and lets the older entries recede", async ({ lab, page }) => {
+  await lab.open();
+  await expect(caption(lab)).toContainText("keeps writing", { timeout: 60_000 });
+  await expect(page.locator(".progress, [data-recedes]")).toHaveCount(0);
+  await lab.command("split-network").click();
+  await expect(caption(lab)).toContainText("two leaders", { timeout: 60_000 });
+  await expect(page.locator("[data-second-client]")).toHaveAttribute("data-state", "waiting");
+  await expect(page.locator("[data-client]")).toHaveAttribute("data-state", "done");
+  await page.screenshot({ path: "results/screens/lab-split.png", animations: "disabled" });
+  await lab.command("mend-all").click();
+  await expect(page.locator('[data-log="A"] .progress')).toContainText("nextIndex");
+  await expect(caption(lab)).toContainText("nobody was promised");
+  await expect(page.locator('[data-log="A"] [data-recedes]').first()).toBeVisible();
+  await page.screenshot({ path: "results/screens/lab-repair.png", animations: "disabled" });
+  await expect(page.locator(".row-state", { hasText: "x=8" })).toHaveCount(5);
+  await expect(page.locator("[data-second-client]")).toHaveCount(0, { timeout: 60_000 });
+});
