@@ -66,3 +66,17 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
   await lab.command("share").click();
   await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(address);
 });
+
+test("a double click on Next counts once, and the picture says who you are", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 320, height: 700 });
+  await page.goto("./#practice/2a/delete");
+  for (const number of [1, 2, 3]) {
+    await expect(panel(page)).toContainText(`${number} of 10`);
+    await expect(feedback(page)).toBeEmpty();
+    const you = await page.locator("[data-node]", { hasText: "you" }).getAttribute("data-node");
+    await expect(page.locator("[data-caption]")).toContainText(`You are ${you}`);
+    for (const option of await options(page).all()) expect((await option.boundingBox())!.width).toBeGreaterThanOrEqual(44);
+    await answer(lab);
+    await lab.command("practice-next").dblclick();
+  }
+});

@@ -88,10 +88,10 @@ fn Panel(
 
 fn option(choice: &Choice, onpress: &Callback<Press>) -> Html {
     let value = choice.value;
+    let onclick = onpress.reform(move |_: MouseEvent| Press::Guess(value));
     html! {
         <button type="button" class="button" data-command="practice-answer" aria-pressed={choice.is_chosen.to_string()}
-                data-right={choice.is_right.map(|is_right| is_right.to_string())} disabled={choice.is_right.is_some()}
-                onclick={onpress.reform(move |_: MouseEvent| Press::Guess(value))}>
+                data-right={choice.is_right.map(|is_right| is_right.to_string())} disabled={choice.is_right.is_some()} {onclick}>
             { &choice.label }if choice.is_right == Some(true) { <span class="unseen">{ texts::IS_RIGHT.now() }</span> }
         </button>
     }
@@ -105,11 +105,17 @@ fn buttons(round: &RoundView, onpress: &Callback<Press>) -> Html {
         kind if is_open && kind.asks_for_set() => (texts::CHECK, !has_chosen),
         _ => (texts::NEXT, is_open),
     };
+    // The same button answers the next question with "None", so a double click must count once.
+    let next = onpress.clone();
+    let onclick = move |event: MouseEvent| {
+        if event.detail() < 2 {
+            next.emit(Press::Continue);
+        }
+    };
     html! {
         <>
             <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::Show, onpress) } }</span>
-            <button type="button" class="button strong" data-command="practice-next" {disabled}
-                    onclick={onpress.reform(|_: MouseEvent| Press::Continue)}>{ label.now() }</button>
+            <button type="button" class="button strong" data-command="practice-next" {disabled} {onclick}>{ label.now() }</button>
             <span class="quiet">{ texts::position(round.number) }</span>
         </>
     }
