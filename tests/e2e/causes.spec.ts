@@ -21,7 +21,7 @@ async function committed(lab: Lab): Promise<string> {
 
 test("space-time diagram shows messages, events and the leader, and returns to the present", { tag: "@alone" }, async ({ lab, page }) => {
   const leader = await committed(lab);
-  await lab.command("tab-spacetime").click();
+  await lab.panel("spacetime");
   await expect(diagram(lab)).toBeVisible();
   for (let times = 0; times < 2; times++) await lab.command("spacetime-out").click();
   // Scroll back to the commit.
@@ -57,7 +57,7 @@ test("steps from request to commit explain a committed entry, and a click jumps 
   await expect(why.locator('[aria-current="step"]')).toHaveAttribute("data-step", "0");
   await lab.command("why-next").click();
   await expect(why.locator('[aria-current="step"]')).toHaveAttribute("data-step", "1");
-  await lab.command("tab-spacetime").click();
+  await lab.panel("spacetime");
   await expect(diagram(lab)).toHaveAttribute("data-past", "true");
   await page.screenshot({ path: "results/screens/cause-past-desk.png" });
   await diagram(lab).locator(`[data-node-lane="${leader}"]`).hover();

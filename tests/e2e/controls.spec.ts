@@ -179,9 +179,9 @@ const preset = (name: string, millis: number, least: number, most: number): Chec
   },
 });
 
-const scene = (name: string, outcome: string): Checks => ({
-  [`scenes ${name}`]: async ({ user, cluster, page }) => {
-    await user.press("scenes");
+const scene = (name: string, outcome: string, isListed = true): Checks => ({
+  [isListed ? `scenes ${name}` : name]: async ({ user, cluster, page }) => {
+    if (isListed) await user.press("scenes");
     await user.press(name);
     await shows(page, "[data-scenes] [aria-current]");
     await shows(page, "[data-node]", 5);
@@ -330,7 +330,13 @@ const AREAS: Record<string, Checks> = {
       await user.press("new-seed");
       expect((await cluster.recording()).seed).not.toMatch(/^0*2a$/);
       await user.press("start-fresh");
-      await shows(page, "[data-node]", 5);
+      await shows(page, "[data-newcomer] [data-node]", 5);
+      await user.press("show-all");
+    },
+    opening: async ({ user, page }) => {
+      await user.press("opening");
+      await shows(page, "[data-newcomer] [data-node]", 5);
+      await user.press("show-all");
     },
   },
 
@@ -514,6 +520,12 @@ const AREAS: Record<string, Checks> = {
       await shows(page, node("D", '[data-member="voter"]'));
       await cluster.reaches('[data-log="D"] [data-index="2"][data-status="known"]');
     },
+    "keep-failing": async ({ user, page }) => {
+      await user.press("keep-failing");
+      await says(page, "[data-caption]", "This page has stopped A");
+      await user.press("keep-failing");
+      await shows(page, '[data-command="stop-leader"]');
+    },
     "keep-writing": async ({ user, cluster, lab, page }) => {
       await user.press("keep-writing");
       await cluster.reaches('[data-log="A"] [data-index="3"]');
@@ -529,9 +541,9 @@ const AREAS: Record<string, Checks> = {
   },
 
   scenes: {
-    ...scene("leader-fails", `[data-node]${STOPPED}`),
-    ...scene("minority-leader", CUT),
-    ...scene("two-leaders", CUT),
+    ...scene("leader-fails", `[data-node]${STOPPED}`, false),
+    ...scene("minority-leader", CUT, false),
+    ...scene("two-leaders", CUT, false),
     ...scene("split-vote", '[data-node][data-role="candidate"]'),
     ...scene("uneven-logs", "[data-node][data-role=leader]"),
     ...scene("lose-messages", ".message[data-message].lost"),
@@ -707,9 +719,9 @@ const AREAS: Record<string, Checks> = {
     "spacetime tab-spacetime spacetime-in spacetime-out spacetime-wide spacetime-now diagram effects unpick why-picked": async ({ user, page }) => {
       const ticks = () => page.locator("[data-spacetime]").textContent();
       const pick = () => user.operate("diagram", { mouse: (diagram) => diagram.locator("[data-event]:not([data-message])").last().click(), keys: () => page.keyboard.press("ArrowUp") });
-      await user.press("tab-spacetime");
-      await user.press("tab-feed");
       await user.press("spacetime");
+      await user.press("tab-figures");
+      await user.press("tab-spacetime");
       await expect.poll(ticks).toMatch(/\d/);
       for (const name of ["spacetime-out", "spacetime-in"]) {
         const before = await ticks();
@@ -868,6 +880,7 @@ const AREAS: Record<string, Checks> = {
       user.used.add("palette-hit");
       await shows(page, node("B", STOPPED));
       await user.press("menu");
+      await user.press("menu-item", '[data-item="all-commands"]');
       await user.press("menu-item", '[data-item="reset"]');
       await shows(page, node("B", STOPPED), 0);
     },
@@ -1343,7 +1356,7 @@ test("run that ends at the last representable instant can be shown", async ({ la
   await lab.dragTimeTo(0.5);
   await says(page, "[data-clock]", /^\d{13,14}\./);
   for (const key of ["End", ")", "1", "s", "ArrowRight", " "]) await page.keyboard.press(key);
-  await lab.command("tab-spacetime").click();
+  await lab.panel("spacetime");
   await shows(page, "[data-spacetime]");
 });
 

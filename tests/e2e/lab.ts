@@ -18,9 +18,9 @@ export interface OpenOptions {
 }
 
 /** Commands in the menu that have no button of their own, or not in every window. */
-const IN_MENU = ["reset", "new-seed", "settings", "theme", "language", "live", "go-live", "start", "step", "step-back"];
-/** Scenes that only the list of all scenes offers, in any window. */
-const IN_SCENES = ["leader-fails", "minority-leader", "two-leaders", "split-vote", "uneven-logs", "lose-messages"];
+const IN_MENU = ["reset", "new-seed", "settings", "theme", "language", "live", "go-live", "start", "step", "step-back", "leader-fails", "minority-leader", "two-leaders"];
+/** Scenes behind *More*, in any window. */
+const IN_SCENES = ["split-vote", "uneven-logs", "lose-messages"];
 /** Buttons at the top of the menu. The menu stays open when they are clicked. */
 const AT_MENU_TOP = ["more-nodes", "fewer-nodes"];
 
@@ -90,10 +90,10 @@ export class Lab {
 
   /** Opens a tab of the panel. On a phone, opens the sheet first. */
   async panel(name: string): Promise<void> {
+    // These tabs appear once the menu has opened one of them.
+    if (["spacetime", "figures"].includes(name)) await this.choose("spacetime");
     const opener = this.page.locator('[data-command^="sheet-"]');
     if ((await opener.isVisible()) && (await this.page.locator("[data-sheet]").count()) === 0) await opener.click();
-    // This tab appears with that of the diagram.
-    if (name === "figures") await this.command("tab-spacetime").click();
     await this.command(`tab-${name}`).click();
     await expect(this.command(`tab-${name}`)).toHaveAttribute("aria-pressed", "true");
   }

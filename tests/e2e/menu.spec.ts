@@ -12,7 +12,7 @@ test("menu is short, can list every command, supports arrow keys and letters, an
   await more.focus();
   await page.keyboard.press("Enter");
   await expect(more).toHaveAttribute("aria-expanded", "true");
-  await expect.poll(() => focused(lab)).toBe("new-seed");
+  await expect.poll(() => focused(lab)).toBe("start-fresh");
   expect(await lab.menu().locator("[data-item]").count()).toBeLessThan(15);
   await page.keyboard.press("End");
   await expect.poll(() => focused(lab)).toBe("all-commands");

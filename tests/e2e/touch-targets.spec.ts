@@ -23,6 +23,8 @@ async function faults(page: Page): Promise<{ small: string[]; wide: string[]; co
       const height = Math.max(...met.map((box) => box.height));
       if (width < finger - 0.5 || height < finger - 0.5) small.push(`${name(one)} ${Math.round(width)}x${Math.round(height)}`);
     }
+    for (const field of top.querySelectorAll<HTMLElement>("input.field, select, textarea"))
+      if (field.checkVisibility() && Number.parseFloat(getComputedStyle(field).fontSize) < 16) small.push(`${name(field)}: an iPhone would zoom in`);
     const clipped = (one: Element) => {
       for (let at = one.parentElement; at; at = at.parentElement) if (/auto|scroll/.test(getComputedStyle(at).overflowX)) return at !== document.documentElement && at !== document.body && at.getBoundingClientRect().right <= innerWidth + 1;
       return false;

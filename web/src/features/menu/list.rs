@@ -34,14 +34,10 @@ const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
 const SECTIONS: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
 /// The most used commands, in groups.
 const COMMON_COMMANDS: [&[Command]; 3] = [
-    &[
-        Command::NewSeed,
-        Command::Reset,
-        Command::RecentRuns,
-        Command::Open,
-    ],
+    &[Command::StartFresh, Command::RecentRuns, Command::Open],
     &[
         Command::EditLogs,
+        Command::Spacetime,
         Command::Settings,
         Command::Theme,
         Command::Language,

@@ -10,6 +10,7 @@ pub const THIS_CLUSTER: Text = Text::new("On this cluster", "Mit diesem Cluster"
 pub const PREPARED: Text = Text::new("Prepared scenes", "Vorbereitete Szenen");
 pub const BACK: Text = Text::new("Back", "Zurück");
 pub const MORE: Text = Text::new("More", "Mehr");
+pub const STOP_FAILING: Text = Text::new("Stop failing", "Nicht mehr ausfallen");
 pub const FAILED: Text = Text::new(
     "This scene could not be played.",
     "Diese Szene ließ sich nicht abspielen.",

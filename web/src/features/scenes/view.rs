@@ -1,5 +1,6 @@
 //! What there is to try: a row of actions on the cluster above the stage, and a dialog that adds the scenes.
 
+use crate::browser;
 use crate::features::command_button::CommandButton;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::page::Page;
@@ -14,7 +15,12 @@ use raft_lab::modes::given;
 use raft_lab::scenes::Scene;
 use yew::prelude::*;
 
-const ON_THIS_CLUSTER: [Command; 3] = [Command::StopLeader, Command::SplitNetwork, Command::AddNode];
+const IN_ROW: [Command; 2] = [Command::StopLeader, Command::SplitNetwork];
+const IN_DIALOG: [Command; 3] = [Command::KeepFailing, Command::AddNode, Command::EditLogs];
+/// The other scenes show what the row's buttons show. The search has them.
+const SCENES: [Scene; 3] = [Scene::SplitVote, Scene::UnevenLogs, Scene::LoseMessages];
+/// In a narrower window, the row may have no room for all its buttons.
+const ROW_FITS_FROM_WIDTH: f64 = 380.0;
 
 /// Renders the row. `shown` is the current scene, and `true` if there is an earlier run to return to.
 pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
@@ -45,7 +51,12 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
                 <CommandButton {command} label={label.now()} facts={page.facts}
                                class="scene strong" onclick={page.on(Request::Command)} />
             }
-            <span class="scenes-first">{ for ON_THIS_CLUSTER.map(button) }</span>
+            if page.facts.failing {
+                <CommandButton command={Command::KeepFailing} label={texts::STOP_FAILING.now()} facts={page.facts}
+                               class="scene strong" onclick={page.on(Request::Command)} />
+            } else {
+                <span class="scenes-first">{ for IN_ROW.map(button) }</span>
+            }
             <button type="button" class="button scene" data-command="scenes" aria-haspopup="dialog" aria-current={shown.is_some().then_some("true")}
                     onclick={page.on(|_: MouseEvent| Request::Open(Overlay::Scenes))}>{ texts::MORE.now() }</button>
         </div>
@@ -62,12 +73,18 @@ pub fn dialog(page: &Page) -> Html {
             </li>
         }
     };
+    let hidden = if browser::window_width() < ROW_FITS_FROM_WIDTH {
+        &IN_ROW[..]
+    } else {
+        &[]
+    };
+    let is_offered = |command: &Command| *command != Command::KeepFailing || !page.facts.failing;
     html! {
         <Dialog name="scenes" title={texts::SCENES.now()} onclose={page.onclose()}>
             <h3 class="scene-title">{ texts::THIS_CLUSTER.now() }</h3>
-            <ul class="scene-list">{ for ON_THIS_CLUSTER.map(item) }{ item(Command::EditLogs) }</ul>
+            <ul class="scene-list">{ for hidden.iter().chain(&IN_DIALOG).copied().filter(is_offered).map(item) }</ul>
             <h3 class="scene-title">{ texts::PREPARED.now() }</h3>
-            <ul class="scene-list" data-prepared="">{ for Scene::ALL.map(Command::Scene).map(item) }</ul>
+            <ul class="scene-list" data-prepared="">{ for SCENES.map(Command::Scene).map(item) }</ul>
         </Dialog>
     }
 }
