@@ -347,6 +347,16 @@ fn steady_traffic() -> Recording {
     })
 }
 
+fn two_clients() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let pause = raft_sim::traffic::PAUSE;
+        let leader = then(1_500, vec![Action::KeepWriting { pause }]).leader();
+        let groups = vec![Vec::from_iter(leader)];
+        then(1_500, vec![Action::Partition { groups }, Action::SplitClients]);
+        then(1_500, vec![Action::MendAll]);
+    })
+}
+
 fn rewritten_rule() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let (rule, text) = (raft_sim::edits::RuleName::Commit, "copies == nodes".to_owned());
@@ -487,6 +497,12 @@ fn new_links() -> Vec<NewLink> {
             "steady-traffic",
             "a client that keeps its timeout writes through two outages",
             steady_traffic(),
+            None,
+        ),
+        (
+            "two-clients",
+            "a client writes on each side of a split, which then heals",
+            two_clients(),
             None,
         ),
         (
