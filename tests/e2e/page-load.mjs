@@ -1,40 +1,14 @@
 // `cargo xtask measure-page`: the cost of a first visit. It has no limits to pass, because the figures depend on the machine.
 // With RAFTARIUM_BASELINE set to the directory of another build, both take turns.
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, readFile } from "node:fs/promises";
-import { createServer } from "node:http";
+import { mkdtemp, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { gzipSync } from "node:zlib";
 import { chromium } from "@playwright/test";
+import { serveBuilds } from "./serve.mjs";
 
-const TYPES = { css: "text/css", html: "text/html", js: "text/javascript", svg: "image/svg+xml", txt: "text/plain", wasm: "application/wasm" };
-
-/** Serves the page as most web hosts do: compressed. Returns its address. */
-async function serve(directory) {
-  const files = new Map();
-  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((entry) => entry.isFile())) {
-    const bytes = await readFile(new URL(name, directory));
-    const type = TYPES[name.split(".").at(-1)];
-    const headers = type ? { "content-type": type, "content-encoding": "gzip" } : {};
-    files.set(`/${name}`, { headers, body: type ? gzipSync(bytes) : bytes });
-  }
-  files.set("/", files.get("/index.html"));
-  const server = createServer((request, response) => {
-    const file = files.get(new URL(request.url, "http://localhost").pathname);
-    if (file) response.writeHead(200, file.headers).end(file.body);
-    else response.writeHead(404).end();
-  });
-  await new Promise((ready) => server.listen(0, "127.0.0.1", ready));
-  server.unref();
-  return `http://127.0.0.1:${server.address().port}/`;
-}
-
-const url = await serve(new URL(process.env.RAFTARIUM_FOLDER));
-const builds = { page: url };
-if (process.env.RAFTARIUM_BASELINE) builds.baseline = await serve(pathToFileURL(`${process.env.RAFTARIUM_BASELINE}/`));
+const builds = await serveBuilds();
 const executablePath = process.env.RAFTARIUM_BROWSER ?? "/usr/bin/chromium";
 const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"];
 const VISITS = 3;
@@ -84,7 +58,7 @@ for (const form of ["desktop", "mobile"]) {
   const report = join(await mkdtemp(join(tmpdir(), "lighthouse-")), "report.json");
   await promisify(execFile)(
     "npx",
-    ["--yes", "lighthouse@12.8.2", url, ...(form === "desktop" ? ["--preset=desktop"] : []), "--quiet", "--output=json", `--output-path=${report}`, `--chrome-flags=--headless=new ${args.join(" ")}`],
+    ["--yes", "lighthouse@12.8.2", builds.page, ...(form === "desktop" ? ["--preset=desktop"] : []), "--quiet", "--output=json", `--output-path=${report}`, `--chrome-flags=--headless=new ${args.join(" ")}`],
     { env: { ...process.env, CHROME_PATH: executablePath }, maxBuffer: 1 << 26 },
   );
   const { categories, audits } = JSON.parse(await readFile(report, "utf8"));

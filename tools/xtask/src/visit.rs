@@ -85,5 +85,6 @@ pub(crate) fn measure() -> Result<()> {
         .env("RAFTARIUM_PART", "measure")
         .status()?;
     ensure!(status.success(), "the page costs more than its limits allow");
+    session.with(cmd!("node tests/e2e/frame-time.mjs")).run()?;
     Ok(session.with(cmd!("node tests/e2e/page-load.mjs")).run()?)
 }
