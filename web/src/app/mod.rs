@@ -4,6 +4,7 @@
 mod anchors;
 mod aside;
 mod commands;
+mod contents;
 mod dialogs;
 mod frames;
 mod keys;

@@ -74,7 +74,7 @@ impl App {
             (self.has_task()).then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));
         html! {
             <div class="app" {onclick} key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
-                 data-size={self.lab.cluster().nodes().to_string()}
+                 data-size={self.lab.cluster().nodes().to_string()} data-has={self.contents()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={tour::in_chapter(&self.lab).then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
                  data-newcomer={self.is_newcomer().then_some("true")} data-tries={tour::in_exercise(&self.lab).then_some("true")} data-slides={self.layout.slides.then_some("true")}>
@@ -249,7 +249,7 @@ impl App {
         }
     }
 
-    fn scene_hint(&self) -> Option<&str> {
+    pub(super) fn scene_hint(&self) -> Option<&str> {
         let is_seen = self.section() == Section::Lab && self.is_interactive() && !self.layout.is_covered();
         self.controls.scenes.hint(&self.lab).filter(|_| is_seen)
     }
@@ -284,7 +284,7 @@ impl App {
         let hands_on = controls && embed_lesson::is_hands_on(&self.lab);
         let has_bar = controls && !tour::in_chapter(&self.lab);
         html! {
-            <div class="app embed" data-embed={if controls { "controls" } else { "stage" }}
+            <div class="app embed" data-embed={if controls { "controls" } else { "stage" }} data-has={self.contents()}
                  data-playing={if self.lab.playing() { "true" } else { "false" }}
                  data-ended={embed_lesson::has_ended(&self.lab).then_some("true")}>
                 { self.rules_off(None) }

@@ -47,7 +47,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
 /// With this many nodes or more, idle links recede.
-const CROWDED_NODE_COUNT: usize = 7;
+pub(crate) const CROWDED_NODE_COUNT: usize = 7;
 
 /// With more messages than this, moving messages are drawn in batches (see `crowd.rs`).
 const BATCH_THRESHOLD: usize = 40;

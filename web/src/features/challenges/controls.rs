@@ -8,13 +8,21 @@ use crate::features::tour::view::{Press, button};
 use crate::i18n;
 use crate::ui::icons::Icon;
 use crate::ui::keys::target;
-use raft_lab::LessonPosition;
 use raft_lab::command::Command;
 use raft_lab::modes::challenge::CHALLENGES;
+use raft_lab::{Lab, LessonPosition};
 use raft_lessons::{Kind, Verdict};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
+
+/// Returns `true` if the open challenge lets the player cut links, but not act on messages.
+pub fn prefers_links(lab: &Lab) -> bool {
+    lab.modes().challenge().is_some_and(|game| {
+        let allowed = &game.referee().challenge().allowed;
+        allowed.contains(&Kind::Cut) && !allowed.contains(&Kind::Message)
+    })
+}
 
 /// Returns `None` if no challenge is open. Where the page has no side panel, the task follows the controls.
 pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Option<Html> {
@@ -73,9 +81,8 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Opti
     } else {
         ("course-show", tour_texts::SHOW_ME, Press::Show)
     };
-    let prefers_links = challenge.allowed.contains(&Kind::Cut) && !challenge.allowed.contains(&Kind::Message);
     Some(html! {
-        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state} data-prefers-links={prefers_links.then_some("")}>
+        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state}>
             <p class={classes!("course-news", is_won.then_some("course-solved"))} data-standing="" aria-live="polite">
                 if is_won { { Icon::Tick.html() } }
                 { says }

@@ -1,0 +1,52 @@
+//! Tells the stylesheets what the page contains, in the attribute `data-has` of `.app`.
+//!
+//! A rule such as `.app:has(.sheet) .scenes` could find that out itself. But Chromium then recalculates the
+//! styles of the whole page whenever the stage adds or removes an element.
+
+use crate::app::App;
+use crate::features::challenges::controls as challenge;
+use crate::features::layout::Panel;
+use crate::features::lessons::LessonPanel;
+use crate::stage::CROWDED_NODE_COUNT;
+use raft_lab::command::Command;
+
+impl App {
+    /// Returns the names of the parts that are rendered, separated by spaces.
+    pub(super) fn contents(&self) -> String {
+        let (layout, shown) = (&self.layout, &self.shown);
+        let is_full_page = self.embed.is_none() && !layout.slides && !self.is_newcomer();
+        let sheet = layout.sheet.filter(|_| is_full_page && layout.compact);
+        let notice = shown.notice.as_ref().filter(|_| is_full_page);
+        let has_hint = is_full_page && !layout.compact && self.scene_hint().is_some();
+        let has_answer = self.lab.selected().cause().why.is_some();
+        let has_challenge = matches!(shown.lesson, Some(LessonPanel::Challenge(_)));
+        let has_switch = self.has_writing_switch() && Command::KeepWriting.refusal(&shown.facts).is_none();
+        let parts = [
+            ("answer", has_answer),
+            ("answer-sheet", has_answer && sheet == Some(Panel::Inspector)),
+            ("caption", is_full_page && shown.lesson.is_none()),
+            ("challenge", has_challenge),
+            ("comparison", self.controls.comparison.is_open()),
+            (
+                "link-challenge",
+                has_challenge && challenge::prefers_links(&self.lab),
+            ),
+            ("logs-sheet", sheet == Some(Panel::Logs)),
+            (
+                "many-nodes",
+                self.lab.cluster().nodes() as usize >= CROWDED_NODE_COUNT,
+            ),
+            ("mistake", notice.is_some_and(|notice| notice.is_error)),
+            ("notice", notice.is_some() || has_hint),
+            ("offers", notice.is_some_and(|notice| !notice.offers.is_empty())),
+            ("sheet", sheet.is_some()),
+            ("writing-switch", has_switch),
+        ];
+        let mut names = String::new();
+        for (name, _) in parts.iter().filter(|(_, is_rendered)| *is_rendered) {
+            names.push_str(name);
+            names.push(' ');
+        }
+        names
+    }
+}
