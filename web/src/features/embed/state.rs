@@ -211,7 +211,7 @@ impl Embedded {
                     { play_button(page.facts, &oncommand) }
                     { button(Command::Step, Icon::Step) }
                 </div>
-                <output class="clock" ref={head.clock.clone()} data-clock="" aria-live="off">{ "0.000 s" }</output>
+                { head.clock_view() }
                 <Timeline view={view.clone()} head={head.clone()} onseek={time.reform(timeline::Msg::Seek)}
                         onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(Request::SeekEvent)}
                         onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)} />

@@ -65,7 +65,7 @@ pub fn bar(page: &Page, head: &Playhead) -> Html {
                 { step(Direction::Forth, tour_texts::CONTINUE, "strong") }
             }
             { leave_button(page) }
-            <output class="clock" ref={head.clock.clone()} data-clock="" aria-live="off">{ "0.000 s" }</output>
+            { head.clock_view() }
         </div>
     }
 }

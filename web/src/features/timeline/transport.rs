@@ -74,7 +74,7 @@ pub fn Transport(props: &TransportProps) -> Html {
                 { props.lanes.clone() }
             </div>
             <div class="transport-time">
-                <output class="clock" ref={props.head.clock.clone()} data-clock="" aria-live="off">{ "0.000 s" }</output>
+                { props.head.clock_view() }
                 <SpeedChoice speed={props.speed} onspeed={props.onspeed.clone()} />
             </div>
         </footer>

@@ -26,7 +26,7 @@ pub struct Playhead {
     pub line: NodeRef,
     /// The shading of the time after the end of the run.
     pub future_shading: NodeRef,
-    pub clock: NodeRef,
+    clock: NodeRef,
     drawn: Rc<Positions>,
 }
 
@@ -81,15 +81,29 @@ impl Playhead {
         );
     }
 
+    pub fn clock_view(&self) -> Html {
+        html! {
+            <output class="clock" data-clock="" aria-live="off"><span ref={self.clock.clone()}>{ "0.000 s" }</span></output>
+        }
+    }
+
     /// Shows the time on the clock.
     pub fn show_time(&self, now: Instant) {
+        let Some(clock) = self.clock.cast::<HtmlElement>() else {
+            return;
+        };
         // Change the existing text node, because a new one would cause another layout.
-        let text_node = self.clock.cast::<Element>().and_then(|clock| clock.first_child());
-        let text = seconds(now);
-        if let Some(text_node) =
-            text_node.filter(|text_node| text_node.node_value().as_deref() != Some(text.as_str()))
-        {
-            text_node.set_node_value(Some(&text));
+        let Some(text_node) = clock.first_child() else {
+            return;
+        };
+        let (old, new) = (text_node.node_value().unwrap_or_default(), seconds(now));
+        if new != old {
+            text_node.set_node_value(Some(&new));
+        }
+        if new.len() != old.len() {
+            let _ = clock
+                .style()
+                .set_property("min-width", &format!("{}ch", new.len()));
         }
     }
 
