@@ -2,6 +2,7 @@
 //! every frame without yew.
 
 use crate::browser::listen::SizeObserver;
+use crate::browser::window;
 use crate::features::timeline::content::{Bar, Lane, TermBand, Tick, TimelineView, ViolationFlag};
 use crate::features::timeline::room::{FittedLabels, LABEL_INDENT};
 use crate::features::timeline::writes::{Gap, WritesView};
@@ -12,7 +13,7 @@ use raft_lab::format::seconds;
 use raft_lab::playback::span::Span;
 use raft_lab::playback::time::Zoom;
 use raft_sim::{EventId, Instant};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, Node};
@@ -30,18 +31,19 @@ pub struct Playhead {
     drawn: Rc<Positions>,
 }
 
-/// The number of steps between the two ends of the timeline. The playhead moves in whole steps, each about
-/// half a pixel wide.
-const PLAYHEAD_STEPS: f64 = 2_000.0;
+/// The playhead moves in whole steps. A step is half a pixel wide, or one pixel of the screen if that is less.
+const STEPS_PER_PIXEL_MIN: f64 = 2.0;
 
-/// An element and the position, in steps, at which it was last drawn.
-type Position = Option<(Option<Node>, i32)>;
+/// An element and the position, as a fraction of the timeline, at which it was last drawn.
+type Position = Option<(Option<Node>, f64)>;
 
 /// The last drawn positions of the playhead and of the run's end.
 #[derive(Default, PartialEq)]
 struct Positions {
     line: RefCell<Position>,
     future_shading: RefCell<Position>,
+    /// The number of steps between the two ends of the timeline, or 0 until it is measured.
+    steps: Cell<f64>,
 }
 
 impl Playhead {
@@ -50,17 +52,20 @@ impl Playhead {
         // `transform` moves an element without repainting the page. An element whose position has not changed
         // is skipped.
         let shift = |node: &NodeRef, drawn: &RefCell<Position>, part: f64| {
-            #[allow(clippy::cast_possible_truncation, reason = "a part of the timeline")]
-            let steps = (part * PLAYHEAD_STEPS).round() as i32;
-            let position = Some((node.get(), steps));
+            let steps = self.drawn.steps.get();
+            let part = if steps > 0.0 {
+                (part * steps).round() / steps
+            } else {
+                part
+            };
+            let position = Some((node.get(), part));
             if *drawn.borrow() != position
                 && let Some(element) = node.cast::<HtmlElement>()
             {
                 drawn.replace(position);
-                let _ = element.style().set_property(
-                    "transform",
-                    &format!("translateX({})", percent(f64::from(steps) / PLAYHEAD_STEPS)),
-                );
+                let _ = element
+                    .style()
+                    .set_property("transform", &format!("translateX({})", percent(part)));
             }
         };
         let here = shown.position(now);
@@ -165,11 +170,17 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let gesture = use_mut_ref(Gesture::default);
     let width = use_state_eq(|| 0.0);
     {
-        let (slider, width) = (props.head.slider.clone(), width.setter());
+        let (head, width) = (props.head.clone(), width.setter());
         use_effect_with((), move |()| {
-            let watch = slider.cast::<Element>().map(|slider| {
+            let watch = head.slider.cast::<Element>().map(|slider| {
                 let element = slider.clone();
-                SizeObserver::new(&slider, move || width.set(f64::from(element.client_width())))
+                SizeObserver::new(&slider, move || {
+                    let pixels = f64::from(element.client_width());
+                    head.drawn
+                        .steps
+                        .set(pixels * window().device_pixel_ratio().max(STEPS_PER_PIXEL_MIN));
+                    width.set(pixels);
+                })
             });
             move || drop(watch)
         });
