@@ -70,8 +70,11 @@ impl NodeSvg {
         let moment = make("circle", "moment");
         let _ = labels.prepend_with_node_1(&moment);
         let halo = make("circle", "halo");
-        let [hatch, track, timer, border, second] =
-            ["hatch", "track", "timer", "border", "second-rim"].map(|class| make("circle", class));
+        let [hatch, track, border, second] =
+            ["hatch", "track", "border", "second-rim"].map(|class| make("circle", class));
+        // The arc inherits its style. Transitions of its own would be computed again whenever it shrinks.
+        let timer_group = make("g", "timer");
+        let timer = add(&timer_group, "circle", "");
         set(&timer, "pathLength", "1000");
         let crown = make("path", "crown");
         set(
@@ -90,7 +93,17 @@ impl NodeSvg {
         let name_text = make("text", "name");
         let votes = make("g", "votes");
         for part in [
-            &halo, &disc, &hatch, &track, &timer, &border, &second, &crown, &name_text, &votes, &bars,
+            &halo,
+            &disc,
+            &hatch,
+            &track,
+            &timer_group,
+            &border,
+            &second,
+            &crown,
+            &name_text,
+            &votes,
+            &bars,
             &breaks,
         ] {
             append(&group, part);
