@@ -48,19 +48,19 @@ pub fn MenuButton(props: &MenuButtonProps) -> Html {
     let shown = discs.find(|(node, _)| !props.hidden && focused.or(*hovered) == Some(*node));
     {
         let (button, discs) = (button.clone(), props.discs.clone());
-        let (disc, stale) = (
-            shown.map(|(_, disc)| *disc),
-            props.moves.then(|| props.onstale.clone()),
-        );
-        use_effect(move || {
-            if let (Some(button), Some(disc)) = (button.cast::<HtmlElement>(), disc) {
+        // Measuring forces a layout, so do it only for a new position.
+        use_effect_with((shown.map(|(_, disc)| *disc), discs), move |(disc, discs)| {
+            if let (Some(button), Some(disc)) = (button.cast::<HtmlElement>(), *disc) {
                 let width = button
                     .offset_parent()
                     .map_or(f64::MAX, |stage| stage.client_width().into());
-                set_position(&button, corner(disc, &discs, button.offset_width().into(), width));
-                if let Some(stale) = stale {
-                    set_timeout(60, move || stale.emit(()));
-                }
+                set_position(&button, corner(disc, discs, button.offset_width().into(), width));
+            }
+        });
+        let stale = (shown.is_some() && props.moves).then(|| props.onstale.clone());
+        use_effect(move || {
+            if let Some(stale) = stale {
+                set_timeout(60, move || stale.emit(()));
             }
         });
     }
@@ -152,7 +152,7 @@ mod tests {
             [(195.0, 60.0), (30.0, 200.0), (360.0, 200.0), (100.0, 300.0)].map(|(x, y)| Point::new(x, y));
         let discs = centres.map(|centre| Rect::around(centre, 24.0));
         for (centre, disc) in centres.into_iter().zip(discs) {
-            let at = corner(disc, &discs, 44.0, 390.0);
+            let at = corner(disc, discs, 44.0, 390.0);
             assert!(at.x >= 0.0 && at.x + 44.0 <= 390.0, "{at:?}");
             let distance = Point::new(at.x + 22.0, at.y + 22.0).distance(centre);
             assert!((distance - 46.0).abs() < 0.01, "{distance}");
