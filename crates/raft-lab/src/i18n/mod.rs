@@ -31,8 +31,8 @@ pub const STILL_LEADER_WHY: Text = Text::new(
     "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück",
 );
 pub const NO_MAJORITY_WHY: Text = Text::new(
-    "Without a majority, no leader can be elected and nothing can be committed",
-    "Ohne Mehrheit kann kein Leader gewählt und nichts committet werden",
+    "Without a majority, no leader can be elected and nothing can be committed.",
+    "Ohne Mehrheit kann kein Leader gewählt und nichts committet werden.",
 );
 
 /// Returns the number of voters as text, such as "5 nodes". If some nodes are not voters (`all` is false),

@@ -59,11 +59,14 @@ impl Caption {
         let news = feed.new_leader().filter(|line| is_as_elected(line, cluster));
         let news: Option<&Line> = news.or_else(|| feed.latest()).map(AsRef::as_ref);
         if let Some(state) = no_majority(cluster).map(|state| state.with_caveat(cluster)) {
-            return match news.filter(|line| line.content.fact == Some(Fact::Gesture)) {
-                Some(gesture) => Self {
+            // Votes that were on their way can still elect a leader.
+            let is_told =
+                |line: &&Line| line.content.fact == Some(Fact::Gesture) || is_as_elected(line, cluster);
+            return match news.filter(is_told) {
+                Some(line) => Self {
                     why: state.says,
                     about: About::default(),
-                    ..Self::of_line(gesture)
+                    ..Self::of_line(line)
                 },
                 None => state,
             };
@@ -176,7 +179,7 @@ fn is_as_elected(line: &Line, cluster: &Cluster) -> bool {
     let now = cluster
         .leader()
         .map(|leader| Fact::Won(leader, leaders(cluster).len()));
-    line.content.fact == now && cluster.edits().next().is_none()
+    now.is_some() && line.content.fact == now && cluster.edits().next().is_none()
 }
 
 fn no_majority(cluster: &Cluster) -> Option<Caption> {

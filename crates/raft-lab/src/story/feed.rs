@@ -144,7 +144,10 @@ impl Feed {
     pub(super) fn new_leader(&self) -> Option<&Rc<lines::Line>> {
         let is_recent = |line: &&Rc<lines::Line>| self.unrest().until.since(line.at) < NEW_LEADER_PRIORITY;
         let recent = self.story().iter().take_while(is_recent);
-        let mut ordinary = recent.take_while(|line| line.has_causes && line.content.state != State::Bad);
+        let mut ordinary = recent.take_while(|line| {
+            line.has_causes && line.content.state != State::Bad
+                || line.content.fact == Some(Fact::WritesBegin)
+        });
         ordinary.find(|line| matches!(line.content.fact, Some(Fact::Won(..))))
     }
 

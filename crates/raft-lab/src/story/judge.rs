@@ -97,7 +97,10 @@ pub(crate) fn clauses(caption: &Caption, cluster: &Cluster) -> Vec<Clause> {
         .split(". ")
         .flat_map(|sentence| sentence.split("; "));
     let parsed: Vec<_> = parts.map(|text| (text, parse(text))).collect();
-    let title = parsed[0].1.clone().map(|(_, words)| words).unwrap_or_default();
+    let mut title = parsed[0].1.clone().map(|(_, words)| words).unwrap_or_default();
+    // A clause without a command is about the caption's first.
+    let words = parsed.iter().filter_map(|(_, found)| found.as_ref());
+    title.commands = words.flat_map(|(_, words)| words.commands.clone()).collect();
     let judge = |(text, found): (&str, Option<(usize, Words)>)| {
         let (claim, words) = found.map_or((None, Words::default()), |(at, words)| (Some(CLAIMS[at]), words));
         let case = Case {

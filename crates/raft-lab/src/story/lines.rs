@@ -92,6 +92,8 @@ pub enum Fact {
     Won(NodeId, usize),
     /// A node was stopped or restarted, or links were cut or healed.
     Gesture,
+    /// The client begins its routine writes.
+    WritesBegin,
     Repaired(Repair),
     /// Followers get, or have got, the entries that they missed.
     CaughtUp,

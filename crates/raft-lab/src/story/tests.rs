@@ -384,7 +384,10 @@ fn stopped_candidate_is_not_said_to_lack_votes() {
 fn follower_that_is_cut_from_its_leader_is_explained_by_the_cut() {
     let mut visit = Visit::idle(Settings::plain());
     visit.act(Action::CutBoth { a: A, b: B }, 1_000);
-    visit.assert_told(&["It no longer hears A.", "B is refused. The others still hear A."]);
+    visit.assert_told(&[
+        "It hears nothing from A.",
+        "B is refused. The others still hear A.",
+    ]);
 }
 
 /// Checks the sentences about faults and recovery against the cluster.

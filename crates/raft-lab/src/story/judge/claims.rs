@@ -73,7 +73,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "It did not hear from a leader before its election timer ran out", |c| c.subject(|node| timed_out(c, node))),
     (Plain, "They did not hear from a leader before their election timers ran out", |c| are_several(c) && c.subjects().iter().all(|node| timed_out(c, *node))),
     (Trouble, "N asks whether it could take over", |c| c.facts.is(c.node(0), Role::PreCandidate)),
-    (Plain, "It no longer hears N|This pre-vote raises no term", |c| c.subject(|node| timed_out(c, node))),
+    (Plain, "It hears nothing from N|This pre-vote raises no term", |c| c.subject(|node| timed_out(c, node))),
     (Effect, "N is refused", |c| !c.facts.leads(c.node(0)) && !c.facts.is(c.node(0), Role::Candidate) && was_refused(c, c.node(0))),
     (Plain, "Its log is behind, so N stays leader", |c| c.facts.leads(c.node(0)) && c.subject(|node| c.facts.last(node) < c.facts.last(c.node(0)))),
     (Plain, "The others still hear N", |c| c.facts.working_leader() == Some(c.node(0))),
@@ -92,6 +92,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "N refused as the leader|NS refused, having just heard from leader N|NS cannot vote yet", refused_a_subject),
     (Plain, "NS (was|were) already in term #", |c| c.all(0, |node| c.facts.term(node) >= c.number(0))),
     (Effect, "NS keeps? asking for votes", |c| c.all(0, |node| c.facts.runs(node) && !c.facts.leads(node) && timed_out(c, node))),
+    (Effect, "NS (does|do) not get enough pre-votes", |c| c.all(0, |node| timed_out(c, node) && !c.facts.leads(node))),
     (Effect, "NS (does|do) not get enough votes in term #", |c| c.all(0, |node| !c.facts.has_won(node, c.number(0)))),
     (Effect, "Split vote in term #", |c| c.facts.nodes(|node| c.facts.has_won(node, c.number(0))).is_empty()),
     (Plain, "NS got # votes? each|N got # votes?((, | and )N got # votes?)+", |c| c.words.numbers.iter().all(|votes| *votes < c.facts.majority())),
@@ -102,7 +103,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "Too few nodes answer", |c| c.subjects().iter().all(|node| !c.facts.leads(*node))),
     (Effect, "Its link to N is cut", |c| c.subjects().iter().any(|node| c.facts.is_cut(*node, c.node(0)))),
     (Effect, "N gives up its election", |c| c.all(0, |node| !c.facts.leads(node))),
-    (Plain, "It has heard from N", |c| c.subject(|node| c.facts.term(node) == c.facts.term(c.node(0)))),
+    (Plain, "It has heard from N", |c| c.subject(|node| c.facts.events(node).any(|event| matches!(event, Event::FollowsLeader { leader, .. } if *leader == c.node(0))))),
     (Plain, "A pre-vote raises no term, so nobody was disturbed", RULE),
     (Trouble, "N steps down", |c| !c.facts.leads(c.node(0))),
     (Leader, "N has won term #", |c| c.facts.has_won(c.node(0), c.number(0))),
@@ -111,6 +112,8 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "It has not heard from a majority for too long", |c| c.subject(|node| lost_quorum(c, node))),
 
     // Late effects.
+    (Cause, "The (split|cut link) has left the nodes without a leader", |c| c.facts.has_acted(is_cut) && c.facts.leaders().is_empty()),
+    (Cause, "Stopping N has left the nodes without a leader", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) }) && c.facts.leaders().is_empty()),
     (Cause, "The split (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
     (Cause, "The cut link (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
     (Cause, "Stopping N (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) })),
@@ -190,7 +193,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         !copies.any(|entry| entry.committed_by_leader && entry.id.index.0 == c.number(0) && Some(entry.id.term) <= struck)
     }),
     (Plain, "N's CMD was never committed, so nobody was promised it", |c| !c.facts.is_committed(c.command())),
-    (Plain, "The client's retry was", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
+    (Plain, "The client's retry was", |c| c.facts.is_committed(c.command()) || c.facts.has_snapshot()),
     (Plain, "They agreed up to entry #, so N replaced the rest", |c| truncated_from(c, c.number(0) + 1)),
     (Plain, "They differed from the first entry on, so N replaced its whole log", |c| truncated_from(c, 1)),
 

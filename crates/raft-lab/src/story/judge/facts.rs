@@ -90,6 +90,12 @@ impl<'a> Facts<'a> {
         copies.any(|entry| entry.committed_by_leader)
     }
 
+    /// A snapshot hides which commands were committed.
+    pub(crate) fn has_snapshot(self) -> bool {
+        let mut nodes = self.0.node_ids().filter_map(|node| self.0.node(node));
+        nodes.any(|view| view.status.snapshot.is_some())
+    }
+
     pub(crate) fn is_waiting(self) -> bool {
         self.0.submissions().any(|one| !one.state.is_settled())
     }

@@ -183,6 +183,8 @@ impl UserAction {
     pub(super) fn content(&self) -> LineContent {
         let mut content = self.description();
         let Some(consequence) = &self.consequence else {
+            let stops_leader = matches!(self.action, Action::Stop { .. }) && self.leader_term.is_some();
+            content.fact = (stops_leader && self.is_by_user).then_some(Fact::Gesture);
             return content;
         };
         // The usual line below a link's sentence only repeats it.

@@ -10,6 +10,9 @@ use crate::story::texts::{leads, link_is_cut, names, too_slow};
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::{Event, EventKind, Instant, NodeId, Record, Role, Term};
 
+/// After a heal, the story tells of this many nodes that give up their election.
+const GIVING_UP_TOLD: u32 = 2;
+
 /// An election. It begins when a node asks for votes or, if pre-votes are enabled, for pre-votes
 /// (dissertation §9.6).
 #[derive(Clone, Debug)]
@@ -141,8 +144,15 @@ impl Election {
                 Effect::StaysInPlace
             }
             EventKind::Node(Event::RoleChanged {
-                to: Role::Follower, ..
-            }) => self.withdraw_candidate(node),
+                to: Role::Follower,
+                why,
+                ..
+            }) => match (self.withdraw_candidate(node), why) {
+                (_, RoleReason::HeardLeader { .. }) if network.leaders_found >= GIVING_UP_TOLD => {
+                    Effect::StaysInPlace
+                }
+                (effect, _) => effect,
+            },
             EventKind::Node(Event::VoteCounted {
                 from,
                 granted,
@@ -222,7 +232,10 @@ impl Election {
                 self.end = Some(End::Overtaken {
                     known_leader: Some((node, *leader)),
                 });
-                Effect::MovesToTop
+                match network.leaders_found {
+                    0..=GIVING_UP_TOLD => Effect::MovesToTop,
+                    _ => Effect::StaysInPlace,
+                }
             }
             _ => Effect::StaysInPlace,
         }
@@ -440,9 +453,17 @@ impl Election {
                 let first = (running().find(|one| one.asks).or_else(|| running().next()))
                     .unwrap_or(&self.candidates[0]);
                 let nodes = match self.rivals[..] {
-                    [_, _] => self.rivals.clone(),
+                    [a, b] if [a, b].iter().all(|rival| running().any(|one| one.node == *rival)) => {
+                        vec![a, b]
+                    }
                     _ => vec![first.node],
                 };
+                if let Some(leader) = incumbent.filter(|_| !first.asks) {
+                    return LineContent {
+                        subject: names(&nodes),
+                        ..self.asks_to_take_over(first, leader, network)
+                    };
+                }
                 // The picture shows the votes as they arrive.
                 let why = match nodes.iter().any(|node| network.reaches_majority(*node)) {
                     true => self.reason(first, &nodes, network),
@@ -468,8 +489,10 @@ impl Election {
         let follows_failure = network.last_leader_term().0.saturating_add(1) < self.term.0
             && network.tells_consequences
             && matches!(first.why, RoleReason::ElectionTimeout { .. });
+        // The line has given the cause twice by then.
+        let is_third = self.rivals.len() == 2 && (named.len() == 1 || self.incumbent.is_some());
         match self.late_cause(first, network) {
-            Some(cause) if named.len() == 1 => cause,
+            Some(cause) if !is_third => cause,
             _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
             _ => texts::election_reason(named, first.why),
         }
@@ -484,6 +507,7 @@ impl Election {
         };
         Some(match self.began_at <= at.plus(timeout) {
             true => late::kept_heartbeats_away(fault),
+            false if network.running_leaders().is_empty() => late::left_no_leader(fault),
             false => late::led_to_election(fault),
         })
     }
@@ -500,20 +524,16 @@ impl Election {
                 State::InProgress,
             ),
             _ if candidate.asks => return None,
-            (None, _) if !self.again => {
-                let why = match network.reaches_majority(candidate.node) {
-                    true => (self.late_cause(candidate, network))
-                        .unwrap_or_else(|| texts::pre_vote_reason(leader, candidate.why)),
-                    false => self.too_few(&[candidate.node], network),
-                };
-                (texts::ASKS_TO_TAKE_OVER.into(), why, State::InProgress)
-            }
+            (None, _) if !self.again => return Some(self.asks_to_take_over(candidate, leader, network)),
             (None | Some(End::Failed), Some((why, voters))) if network.reaches_majority(candidate.node) => {
                 let why = texts::leader_stays(leader, why)
                     .unwrap_or_else(|| texts::refused_vote(&voters, candidate.node, why));
                 (texts::IS_REFUSED.into(), why, State::Idle)
             }
-            (Some(End::Overtaken { known_leader }), _) if *known_leader == Some((candidate.node, leader)) => {
+            (Some(End::Overtaken { known_leader }), _)
+                if *known_leader == Some((candidate.node, leader))
+                    && network.leads(leader) >= Some(network.last_election_term) =>
+            {
                 (
                     texts::follows_again(leader),
                     texts::undisturbed(leader),
@@ -532,6 +552,21 @@ impl Election {
             },
             ..LineContent::default()
         })
+    }
+
+    fn asks_to_take_over(&self, candidate: &Candidate, leader: NodeId, network: &Network) -> LineContent {
+        LineContent {
+            says: texts::ASKS_TO_TAKE_OVER.into(),
+            why: (self.late_cause(candidate, network))
+                .unwrap_or_else(|| texts::pre_vote_reason(leader, candidate.why)),
+            term: Some(self.term),
+            state: State::InProgress,
+            about: About {
+                is_election: true,
+                ..About::default()
+            },
+            ..LineContent::default()
+        }
     }
 
     /// Explains why no candidate can win. Candidates on different sides of a split network reach different
@@ -574,11 +609,16 @@ impl Election {
         }
         let first = self.candidates[0].node;
         LineContent {
-            says: format!(
-                "{} {}",
-                texts::does_not_win(self.candidates.len()),
-                texts::in_term(self.term)
-            ),
+            // After a pre-vote alone, the term has not begun.
+            says: if asked.is_empty() {
+                texts::lacks_pre_votes(self.candidates.len()).into()
+            } else {
+                format!(
+                    "{} {}",
+                    texts::does_not_win(self.candidates.len()),
+                    texts::in_term(self.term)
+                )
+            },
             why: if can_win {
                 self.main_refusal(first)
             } else {

@@ -37,6 +37,7 @@ impl EndedFault {
             Action::Restart { node } if !has_leader && network.parts().len() == 1 => {
                 Fault::Stop(network.lost_leader.unwrap_or(node))
             }
+            Action::Stop { node } if is_spare(node, network) => return network.ended_fault,
             Action::MendAll
             | Action::MendBoth { .. }
             | Action::Restart { .. }
@@ -52,4 +53,10 @@ impl EndedFault {
     pub(super) fn is_past(self, now: Instant, network: &Network) -> bool {
         now.since(self.at) > RECOVERY && network.is_calm()
     }
+}
+
+/// Returns `true` if the leader keeps its majority without this follower.
+fn is_spare(node: NodeId, network: &Network) -> bool {
+    (network.working_leader())
+        .is_some_and(|leader| leader != node && network.reach(leader).len() > network.needed() as usize)
 }

@@ -51,6 +51,10 @@ pub(super) struct Network {
     durable: BTreeMap<NodeId, Index>,
     /// The highest term that has had a leader.
     last_leader_term: Term,
+    /// How often a node has found its leader since the latest action.
+    pub(super) leaders_found: u32,
+    /// The highest term that has had a candidate.
+    pub(super) last_election_term: Term,
     /// How long the last three messages between nodes took. One delayed message is not a slow network.
     transit_times: [Micros; 3],
     /// The election timeout that ran out last.
@@ -123,6 +127,7 @@ impl Network {
         self.unrest.until = record.at;
         if let EventKind::Acted(action) = &record.what {
             self.ended_fault = EndedFault::after(action, record.at, self);
+            self.leaders_found = 0;
             self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
         } else if self
             .ended_fault
@@ -203,6 +208,11 @@ impl Network {
             Event::FollowsLeader { .. } | Event::RoleChanged { to: Role::Leader, .. }
         ) {
             self.added.remove(&node);
+        }
+        match event {
+            Event::RoleChanged { term, .. } => self.last_election_term = self.last_election_term.max(*term),
+            Event::FollowsLeader { .. } => self.leaders_found = self.leaders_found.saturating_add(1),
+            _ => {}
         }
         match event {
             Event::RoleChanged {

@@ -46,6 +46,8 @@ pub(super) struct Audience {
     frames: u32,
     reader: Reader,
     judged: Option<(Option<EventId>, String)>,
+    /// The story line of that caption.
+    line: Option<EventId>,
     /// The clauses of the two latest captions since the last gesture.
     earlier: [Vec<String>; 2],
     /// The latest leader with its term, and the frame of its election until a caption has announced it.
@@ -106,6 +108,10 @@ impl Audience {
         // The first election needs no fault.
         self.owes_cause = !has_faults && self.leader.is_some();
         self.unanswered = Some((self.frames, caption));
+        // The answer to a repeated gesture reads as before.
+        if lab.caption().line != self.line {
+            self.judged = None;
+        }
         self.note_action(lab);
     }
 
@@ -116,6 +122,7 @@ impl Audience {
         if before == self.judged {
             return;
         }
+        self.line = lab.caption().line;
         let leader = cluster
             .leader()
             .map(|leader| (leader, Facts(cluster).term(leader)));

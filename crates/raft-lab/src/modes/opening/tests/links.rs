@@ -144,13 +144,18 @@ fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() 
     let (mut late_commits, mut stalls) = (0, 0);
     for millis in (0..200).step_by(if sweep::is_full() { 10 } else { 60 }) {
         let mut visit = Visit::at(millis / 10);
-        visit.act(|lab| assert!(Command::SplitNetwork.run(lab)));
+        // Without a second client, so that the routine writes go on.
+        let groups = vec![crate::conditions::split::first_side(visit.lab.cluster())];
+        visit.act(|lab| _ = lab.act(Action::Partition { groups }));
         visit.watch(millis);
         let leader_status = |lab: &Lab| Some(lab.cluster().node(lab.cluster().leader()?)?.status.clone());
         let delayed = leader_status(&visit.lab).filter(|status| status.commit < status.last.index);
         visit.act(|lab| lab.act_all([Action::MendAll]));
         let end = visit.lab.now().plus(Micros::from_millis(400));
-        let is_told = |lab: &Lab| lab.caption().says.contains("Writes have stopped");
+        let is_told = |lab: &Lab| {
+            let Caption { says, why, .. } = lab.caption();
+            (says + &why).contains("so the client keeps trying")
+        };
         visit.watch_until(|lab| is_told(lab) || lab.now() >= end);
         let status = leader_status(&visit.lab);
         let is_committed = (status.as_ref()).is_some_and(|status| status.commit == status.last.index);

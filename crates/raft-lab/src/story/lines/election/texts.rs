@@ -60,8 +60,8 @@ pub(super) fn pre_vote_reason(leader: NodeId, why: RoleReason) -> String {
     let leader = node_name(leader);
     match why {
         RoleReason::ElectionTimeout { .. } => say!(
-            "It no longer hears {leader}. This pre-vote raises no term",
-            "Er hört {leader} nicht mehr. Diese Vorabstimmung erhöht keinen Term"
+            "It hears nothing from {leader}. This pre-vote raises no term",
+            "Er hört nichts von {leader}. Diese Vorabstimmung erhöht keinen Term"
         ),
         _ => election_reason(&[NodeId(1)], why),
     }
@@ -208,6 +208,14 @@ pub(super) fn does_not_win(nodes: usize) -> &'static str {
         Text::new("do not get enough votes", "bekommen nicht genug Stimmen"),
     )
 }
+pub(super) fn lacks_pre_votes(nodes: usize) -> &'static str {
+    plural(
+        nodes,
+        Text::new("does not get enough pre-votes", "scheitert in der Vorabstimmung"),
+        Text::new("do not get enough pre-votes", "scheitern in der Vorabstimmung"),
+    )
+}
+
 pub(super) const GIVES_UP: Text = Text::new("gives up its election", "bricht seine Wahl ab");
 pub(super) fn hears_leader(leader: NodeId) -> String {
     let leader = node_name(leader);

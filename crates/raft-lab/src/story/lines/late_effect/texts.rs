@@ -28,6 +28,14 @@ pub(in super::super) fn led_to_election(fault: Fault) -> String {
     say!("{fault} led to an election", "{fault} hat zu einer Wahl geführt")
 }
 
+pub(in super::super) fn left_no_leader(fault: Fault) -> String {
+    let fault = name(fault);
+    say!(
+        "{fault} has left the nodes without a leader",
+        "{fault} hat die Knoten ohne Leader zurückgelassen"
+    )
+}
+
 pub(in super::super) fn kept_heartbeats_away(fault: Fault) -> String {
     let fault = name(fault);
     say!(

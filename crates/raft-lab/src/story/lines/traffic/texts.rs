@@ -17,6 +17,7 @@ pub(super) fn starts() -> LineContent {
     LineContent {
         subject: CLIENT.into(),
         says: say!("starts writing", "beginnt zu schreiben"),
+        fact: Some(crate::story::lines::Fact::WritesBegin),
         why: say!(
             "It counts {key} up, one write at a time",
             "Er zählt {key} hoch, Schritt für Schritt"
