@@ -9,7 +9,9 @@ use crate::stage::crowd::{MessageBatches, OPACITY_STEPS, class_of, opacity};
 use crate::stage::layout::Layout;
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::{MessageMark, Payload, Scene, Shape, hue};
-use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, visible_label};
+use crate::stage::svg::{
+    LastDrawn, add, move_to, push_number, set, set_flag, set_number, visible_label, write_translation,
+};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
 use raft_lab::modes::focus::Focus;
@@ -342,13 +344,13 @@ impl MessageSvg {
         #[allow(clippy::cast_possible_truncation, reason = "pixels")]
         let tenths = ((at.x * 10.0).round() as i64, (at.y * 10.0).round() as i64);
         if self.at.changes_to(tenths) {
-            move_to(&self.group, at, text);
+            write_translation(at, text);
             if compact {
                 text.push_str(" scale(");
                 push_decimal(text, COMPACT_SCALE, 2);
                 text.push(')');
-                set(&self.group, "transform", text);
             }
+            set(&self.group, "transform", text);
         }
         let opacity = opacity(mark);
         if self.opacity.changes_to(opacity) {

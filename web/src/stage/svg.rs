@@ -116,13 +116,17 @@ pub(crate) fn set_line(element: &Element, from: Point, to: Point) {
 
 /// Moves an element to the point `at`. `text` is a reused buffer, which avoids an allocation in every frame.
 pub(crate) fn move_to(element: &Element, at: Point, text: &mut String) {
+    write_translation(at, text);
+    set(element, "transform", text);
+}
+
+pub(crate) fn write_translation(at: Point, text: &mut String) {
     text.clear();
     text.push_str("translate(");
     push_number(text, at.x);
     text.push(' ');
     push_number(text, at.y);
     text.push(')');
-    set(element, "transform", text);
 }
 
 /// Appends a number with at most one decimal, which is precise enough for pixels.
