@@ -117,10 +117,10 @@ for (const lang of ["en", "de"]) {
         },
         [row, button] as const,
       );
-    await expect.poll(() => cramped(".tabs", ".tab")).toEqual({ count: 5, lines: 1, cut: [], outside: [], broken: [] });
+    await expect.poll(() => cramped(".tabs", ".tab")).toEqual({ count: 4, lines: 1, cut: [], outside: [], broken: [] });
     await page.setViewportSize({ width: 390, height: 844 });
     await page.locator('[data-command="sheet-feed"]').click();
     await expect(page.locator(".sheet")).toBeVisible();
-    await expect.poll(() => cramped(".tabs", ".tab")).toEqual({ count: 5, lines: 1, cut: [], outside: [], broken: [] });
+    await expect.poll(() => cramped(".tabs", ".tab")).toEqual({ count: 4, lines: 1, cut: [], outside: [], broken: [] });
   });
 }

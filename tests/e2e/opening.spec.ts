@@ -19,10 +19,12 @@ test("the opening goes on after the tour, the lab, another tab and a reload", as
     await expect(lab.node("B"), from).toHaveAttribute("data-state", "stopped");
     await expect(page, from).toHaveURL(/#opening$/);
   };
-  await page.locator('[data-door="tour"]').click();
-  await expect(page.locator(".course")).toBeVisible();
-  await travel(page, "back");
-  await isBack("the tour");
+  for (const visit of ["first", "second"]) {
+    await page.locator('[data-door="tour"]').click();
+    await expect(page.locator(".course")).toBeVisible();
+    await travel(page, "back");
+    await isBack(`the ${visit} visit to the tour`);
+  }
   await page.locator('[data-place="gallery"]').click();
   await expect(opening(lab)).toHaveCount(0);
   await lab.command("opening").click();

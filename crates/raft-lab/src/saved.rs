@@ -13,6 +13,8 @@ use std::cmp::Reverse;
 const FORMAT_TAG: &str = "raftarium-1";
 /// The last line, if the user has chosen pre-vote or check-quorum.
 const KEEPS_RULES: &str = "\nkeeps-rules";
+/// A line after that, if the page keeps failing.
+pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 /// Maximum total length of all saved recordings, in characters.
 pub const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -38,6 +40,7 @@ pub struct SavedRun {
     /// All branches that fit into the size limit.
     pub branches: Vec<SavedBranch>,
     keeps_rules: bool,
+    pub(crate) keeps_failing: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -141,6 +144,8 @@ impl SavedRun {
     }
 
     pub fn read(text: &str) -> Option<Self> {
+        let keeps_failing = text.ends_with(KEEPS_FAILING);
+        let text = text.strip_suffix(KEEPS_FAILING).unwrap_or(text);
         let without_mark = text.strip_suffix(KEEPS_RULES);
         let mut lines = without_mark.unwrap_or(text).lines();
         let mut head = lines.next()?.splitn(8, ' ');
@@ -172,6 +177,7 @@ impl SavedRun {
             current,
             branches,
             keeps_rules: without_mark.is_some(),
+            keeps_failing,
         })
     }
 

@@ -43,6 +43,9 @@ pub(crate) fn toggle_failing(lab: &mut Lab) {
         client::set_writing(lab, true);
     }
     lab.change(|_, modes| modes.failing.switch(is_on));
+    if is_on {
+        lab.notify(i18n::FAILING_BEGINS);
+    }
 }
 
 /// Starts a node, and asks the leader to make it a voter. If the leader would refuse, no node starts.

@@ -30,6 +30,11 @@ pub const STILL_LEADER_WHY: Text = Text::new(
     "Its heartbeats keep resetting the election timers of the others",
     "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück",
 );
+pub(crate) const FAILING_BEGINS: Text = Text::new(
+    "The page now causes faults and heals them.",
+    "Die Seite verursacht jetzt Ausfälle und behebt sie.",
+);
+
 pub const NO_MAJORITY_WHY: Text = Text::new(
     "Without a majority, no leader can be elected and nothing can be committed.",
     "Ohne Mehrheit kann kein Leader gewählt und nichts committet werden.",

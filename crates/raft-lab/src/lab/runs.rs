@@ -149,11 +149,17 @@ impl Lab {
 
     /// Returns the text that the browser stores until the next visit, if there is anything to store.
     pub fn to_saved(&self, started_at: u64, address: &str) -> Option<String> {
-        saved::write(&self.parts, started_at, address)
+        let mut text = saved::write(&self.parts, started_at, address)?;
+        if self.modes.failing.is_on() {
+            text += saved::KEEPS_FAILING;
+        }
+        Some(text)
     }
 
     /// Restores a saved lab. `run` is the run of its current branch, opened at the saved event.
     pub fn restore(&mut self, saved: SavedRun, run: Run) {
+        let keeps_failing = saved.keeps_failing;
         self.change(|parts, _| saved.restore(run, parts));
+        self.change(|_, modes| modes.failing.switch(keeps_failing));
     }
 }

@@ -221,10 +221,7 @@ impl Undo {
 
     pub fn actions(&self) -> Vec<Action> {
         let restarts = self.restarts.iter().map(|&node| Action::Restart { node });
-        self.heals
-            .then_some(Action::MendAll)
-            .into_iter()
-            .chain(restarts)
-            .collect()
+        // The caption tells the last action, and the heal is the greater change.
+        restarts.chain(self.heals.then_some(Action::MendAll)).collect()
     }
 }

@@ -33,6 +33,8 @@ pub fn committed(answer: &str) -> String {
 }
 
 pub fn earlier(state: &str) -> String {
+    // A line must not end between a key and its value.
+    let state = state.replace(" = ", "\u{a0}=\u{a0}");
     say!("earlier, {state}", "vorhin {state}")
 }
 

@@ -54,7 +54,7 @@ pub fn button(invitation: Invitation, action: Option<&Action>) -> String {
 pub fn undo(undo: &Undo) -> String {
     match (undo.heals, &undo.restarts[..]) {
         (true, []) => say!("Heal all", "Alle verbinden"),
-        (true, _) => say!("Undo all", "Alles beheben"),
+        (true, _) => say!("Repair all", "Alles beheben"),
         (false, [node]) => {
             let node = letter(*node);
             say!("Restart {node}", "{node} starten")

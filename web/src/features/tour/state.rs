@@ -205,8 +205,12 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             return Some(Request::RevealStage);
         }
         Press::TakeOver => runs.take_over(lab),
-        Press::Tour if section(lab, None) != Section::Tour && last_visited().is_none() => {
-            return begin_chapter(0, 0, lab, runs);
+        // The list has no address, so the browser's Back would not lead from it to the opening.
+        Press::Tour
+            if lab.is_in_opening() || section(lab, None) != Section::Tour && last_visited().is_none() =>
+        {
+            let (number, stop) = last_visited().unwrap_or_default();
+            return begin_chapter(number, stop, lab, runs);
         }
         Press::Tour | Press::Chapters => return Some(Request::Open(Overlay::Chapters)),
         Press::Chapter(number, stop) => return begin_chapter(number, stop, lab, runs),

@@ -60,3 +60,13 @@ fn another_run_ends_the_failing() {
     lab.reset();
     assert!(!lab.facts().failing);
 }
+
+#[test]
+fn failing_goes_on_after_a_reload() {
+    let start = || Lab::new(default_run::settings(), 7, Speed::AUTO).unwrap();
+    let (mut lab, mut reloaded) = (start(), start());
+    Command::KeepFailing.run(&mut lab);
+    let saved = crate::saved::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
+    reloaded.restore(saved, lab.run().clone());
+    assert!(reloaded.modes().failing.is_on());
+}

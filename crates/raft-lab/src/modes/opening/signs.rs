@@ -53,7 +53,9 @@ impl Sign {
             Self::Rules => current_settings(cluster).pre_vote,
             Self::Timers => true,
             Self::Heartbeats => {
-                (cluster.messages()).any(|message| message.kind == PacketKind::Raft(MessageKind::Heartbeat))
+                cluster.leader().is_some()
+                    && (cluster.messages())
+                        .any(|message| message.kind == PacketKind::Raft(MessageKind::Heartbeat))
             }
             Self::Dashes => is_replicating(cluster),
             Self::SlowMotion => speed.slower_than(Speed::new(1, 2)),
@@ -87,6 +89,15 @@ impl Signs {
             self.explained[sign as usize] = true;
         }
         self.shown = (self.shown).and_then(|(sign, left)| Some((sign, left.checked_sub(wall_micros)?)));
+        // A sign that is gone is explained when it returns.
+        let is_stale = |(sign, _): &mut (Sign, u64)| match sign {
+            Sign::Heartbeats => cluster.leader().is_none(),
+            Sign::Rules => !sign.matters(cluster, speed),
+            _ => false,
+        };
+        if let Some((sign, _)) = self.shown.take_if(is_stale) {
+            self.explained[sign as usize] = false;
+        }
         // The script's own sentences get all the attention.
         if step.is_some() {
             return;

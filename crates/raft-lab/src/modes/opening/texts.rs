@@ -167,8 +167,8 @@ pub(super) fn step(step: Step) -> (String, String) {
         Step::TooFew => (
             say!("Too few nodes are running.", "Es laufen zu wenige Knoten."),
             say!(
-                "It takes three to elect or commit. Click or tap a gray node to restart it.",
-                "Für Wahl und Commit braucht es drei. Klicke oder tippe auf einen grauen Knoten."
+                "It takes three to elect or commit. Click or tap a stopped node to restart it.",
+                "Für Wahl und Commit braucht es drei. Klicke oder tippe auf einen gestoppten Knoten."
             ),
         ),
     }
@@ -177,8 +177,8 @@ pub(super) fn step(step: Step) -> (String, String) {
 pub(super) const fn sign(sign: Sign) -> Text {
     match sign {
         Sign::Rules => Text::new(
-            "From now on, a node asks before it starts an election (pre-vote), and a cut-off leader stays (no check-quorum).",
-            "Ab jetzt fragt ein Knoten, bevor er eine Wahl startet (Vorabstimmung), und ein abgetrennter Leader bleibt (kein Check-Quorum).",
+            "For cut links, this page now lets a node first ask the others if it could win (pre-vote), and a cut-off leader stay (no check-quorum).",
+            "Ab jetzt fragt ein Knoten erst die anderen, ob er gewinnen könnte (Vorabstimmung), und ein abgetrennter Leader bleibt (kein Check-Quorum).",
         ),
         Sign::Timers => Text::new(
             "Each ring is a timer. When it runs out, its node asks for votes.",

@@ -29,7 +29,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "The leader will send what it has missed", |c| c.subject(|node| hears_leader(c, node))),
     (Effect, "Too few nodes are running|Two are no majority, so there is no leader", |c| running(c) < c.facts.majority()),
     (Plain, "It takes # to elect or commit", |c| c.number(0) == c.facts.majority()),
-    (Plain, "Click or tap a gray node to restart it", RULE),
+    (Plain, "Click or tap a stopped node to restart it", RULE),
     (Plain, "The client waits", |c| c.facts.0.is_writing()),
     (Plain, "All nodes are followers, and there is no leader yet", |c| c.facts.nodes(|node| !c.facts.is(node, Role::Follower)).is_empty()),
     (Plain, "The first node whose election timer runs out starts an election", RULE),

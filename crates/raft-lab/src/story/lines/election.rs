@@ -151,6 +151,11 @@ impl Election {
                 (_, RoleReason::HeardLeader { .. }) if network.leaders_found >= GIVING_UP_TOLD => {
                     Effect::StaysInPlace
                 }
+                // It has met a newer term, so it does not just keep asking.
+                (effect, RoleReason::HigherTerm { .. }) if matches!(self.end, Some(End::Failed)) => {
+                    self.again &= self.incumbent.is_some();
+                    effect
+                }
                 (effect, _) => effect,
             },
             EventKind::Node(Event::VoteCounted {
