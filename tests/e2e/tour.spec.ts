@@ -17,7 +17,7 @@ async function at(lab: Lab, hash: string): Promise<void> {
   await expect(lab.nodes().first()).toBeVisible();
 }
 
-test("the first visit offers the tour beside a running cluster, the next one does not", async ({ lab, page }) => {
+test("the first visit offers the tour beside a running cluster, until the visitor asks for all controls", async ({ lab, page }) => {
   await page.goto("./");
   await expect(page.locator("[data-welcome]")).toBeVisible();
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
@@ -25,6 +25,9 @@ test("the first visit offers the tour beside a running cluster, the next one doe
   await page.locator('[data-door="tour"]').click();
   await expect(course(lab)).toHaveAttribute("data-tour", "agree");
   await loadAfresh(page, "./");
+  await lab.command("show-all").click();
+  await loadAfresh(page, "./");
+  await expect(lab.nodes()).toHaveCount(5);
   await expect(page.locator("[data-welcome]")).toHaveCount(0);
 });
 
