@@ -5,13 +5,11 @@ pub mod caption;
 pub mod causes;
 pub mod entry;
 pub mod feed;
-#[cfg(test)]
-pub(crate) mod judge;
 pub mod lines;
 pub mod rules;
 pub(crate) mod safe;
 pub mod silence;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub mod texts;
 pub mod why;

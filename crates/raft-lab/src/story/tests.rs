@@ -1,5 +1,7 @@
 //! Tests of what the captions and rows tell about a fault, from its cost to the recovery.
 
+pub(crate) mod judge;
+
 use super::caption::Caption;
 use super::feed::Feed;
 use crate::conditions::presets::Preset;

@@ -152,7 +152,7 @@ mod tests {
             [(195.0, 60.0), (30.0, 200.0), (360.0, 200.0), (100.0, 300.0)].map(|(x, y)| Point::new(x, y));
         let discs = centres.map(|centre| Rect::around(centre, 24.0));
         for (centre, disc) in centres.into_iter().zip(discs) {
-            let at = corner(disc, discs, 44.0, 390.0);
+            let at = corner(disc, &discs, 44.0, 390.0);
             assert!(at.x >= 0.0 && at.x + 44.0 <= 390.0, "{at:?}");
             let distance = Point::new(at.x + 22.0, at.y + 22.0).distance(centre);
             assert!((distance - 46.0).abs() < 0.01, "{distance}");

@@ -5,7 +5,7 @@ use raft_lab::Lab;
 use raft_lab::modes::card::OpenCard;
 use raft_lab::playback::clock::Speed;
 use raft_lessons::{Card, Progress};
-use raft_sim::{Action, LinkSettings, Settings, Term};
+use raft_sim::{Action, Cluster, LinkSettings, Settings, Term};
 use std::rc::Rc;
 
 const SMOOTH: DisplayOptions = DisplayOptions {

@@ -4,7 +4,7 @@ use crate::Lab;
 use crate::command::Command;
 use crate::conditions::default_run;
 use crate::playback::clock::Speed;
-use crate::story::judge;
+use crate::story::tests::judge;
 use raft_sim::{Instant, Micros, Settings};
 
 #[test]

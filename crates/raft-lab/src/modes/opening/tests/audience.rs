@@ -3,8 +3,8 @@
 use super::frame;
 use crate::Lab;
 use crate::playback::clock::Speed;
-use crate::story::judge::facts::Facts;
-use crate::story::judge::{self, Clause, Kind};
+use crate::story::tests::judge::facts::Facts;
+use crate::story::tests::judge::{self, Clause, Kind};
 use raft_sim::{Action, EventId, NodeId};
 
 /// The frames that a glance at a caption takes.

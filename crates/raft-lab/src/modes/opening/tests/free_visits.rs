@@ -8,7 +8,7 @@ use super::*;
 use crate::actions::client;
 use crate::command::Command;
 use crate::conditions::default_run;
-use crate::story::judge::facts::Facts;
+use crate::story::tests::judge::facts::Facts;
 use raft_sim::Settings;
 use raft_sim::raft::random::mix;
 use std::collections::BTreeMap;

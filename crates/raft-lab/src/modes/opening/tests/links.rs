@@ -6,7 +6,7 @@ use crate::actions::replay::toggle;
 use crate::command::Command;
 use crate::conditions::rule::{Rule, current_settings};
 use crate::story::caption::Caption;
-use crate::story::judge::{self, facts::Facts};
+use crate::story::tests::judge::{self, facts::Facts};
 use raft_sim::raft::random::mix;
 
 /// A visit to the full page, whose client has been writing for a while.

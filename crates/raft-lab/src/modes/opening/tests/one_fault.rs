@@ -1,7 +1,7 @@
 //! A sweep over what visitors do in the opening: any stop, cut or partition, at moments that a seed chooses.
 
 use super::*;
-use crate::story::judge::{self, Clause, facts::Facts};
+use crate::story::tests::judge::{self, Clause, facts::Facts};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of moments at which each action is tried.

@@ -19,10 +19,10 @@ fn reloaded(lab: &Lab) -> Lab {
 #[test]
 fn opening_goes_on_after_a_lesson_the_lab_or_a_reload() {
     let mut lab = first_visit(Speed::AUTO);
-    play_until(&mut lab, |lab| lab.is_invited());
+    play_until(&mut lab, Lab::is_invited);
     lab.next_sentence();
     lab.play(true);
-    play_until(&mut lab, |lab| lab.is_invited());
+    play_until(&mut lab, Lab::is_invited);
     let place = |lab: &Lab| (lab.recording(), lab.invitations().says, lab.address());
     let before = place(&lab);
     lab.begin_challenge(crate::modes::challenge::built_in(0).unwrap(), Some(0));

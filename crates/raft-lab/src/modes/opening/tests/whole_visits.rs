@@ -6,7 +6,7 @@ use super::*;
 use crate::actions::client;
 use crate::command::Command;
 use crate::saved::SavedRun;
-use crate::story::judge::{self, facts::Facts};
+use crate::story::tests::judge::{self, facts::Facts};
 use crate::topology::recipient::Recipient;
 use raft_sim::kv::Answer;
 use raft_sim::{Run, SubmissionState};
@@ -111,7 +111,7 @@ impl Visit {
             .find(|node| !Facts(self.lab.cluster()).runs(*node));
         match self.below(20) {
             0 if Facts(self.lab.cluster()).runs(node) => {
-                self.control(|lab| lab.act_all([Action::Stop { node }]))
+                self.control(|lab| lab.act_all([Action::Stop { node }]));
             }
             0..=2 => self.control(|lab| lab.act_all(stopped.map(|node| Action::Restart { node }))),
             3 if node < other => self.control(|lab| lab.toggle_link(node, other)),
