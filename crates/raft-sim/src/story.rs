@@ -20,6 +20,7 @@ mod messages;
 mod node_events;
 mod reasons;
 mod refusals;
+mod rule_errors;
 mod stepping_down;
 #[cfg(test)]
 mod tests;

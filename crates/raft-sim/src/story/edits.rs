@@ -1,10 +1,7 @@
-//! Describes the decisions of edited rules, their harm, and the mistakes in their texts.
+//! Describes the decisions of edited rules, and their harm.
 
-use super::errors::Localized;
 use super::{Description, Importance, Language, description, entry_text};
-use crate::edits::{
-    Clause, Decision, Expression, Harm, Name, ParseError, Problem, RuleName, Type, Value, rule_behind,
-};
+use crate::edits::{Clause, Decision, Expression, Harm, Name, RuleName, Value, rule_behind};
 use crate::id::node_name;
 use crate::{EntryText, Event, EventKind, Journal, Record};
 
@@ -344,46 +341,5 @@ fn applied_text(language: Language, text: &EntryText) -> String {
     match text {
         EntryText::Blank => language.choose("a no-op", "ein No-op").to_owned(),
         other => format!("“{}”", entry_text(other, language)),
-    }
-}
-
-impl Localized for ParseError {
-    fn german(&self) -> String {
-        let found = &self.found;
-        let place = if found.is_empty() {
-            "am Ende".to_owned()
-        } else {
-            format!("vor „{found}“")
-        };
-        let words = |value_type| match value_type {
-            Type::Number => "eine Zahl",
-            Type::Bool => "wahr oder falsch",
-            Type::Node => "ein Knoten",
-            Type::Rpc => "eine Art von Nachricht",
-            _ => "kein Wert",
-        };
-        match self.problem {
-            Problem::TooLong => format!(
-                "eine Regel darf höchstens {} Zeichen haben",
-                Expression::BYTES_MAX
-            ),
-            Problem::TooDeep => format!(
-                "eine Regel darf höchstens {}-fach verschachtelt sein",
-                Expression::DEPTH_MAX
-            ),
-            Problem::NumberTooLarge => format!("die Zahl „{found}“ ist zu groß"),
-            Problem::Unknown(Some(meant)) => {
-                format!("diese Regel kennt „{found}“ nicht; meinst du „{meant}“?")
-            }
-            Problem::Unknown(None) => format!("diese Regel kennt „{found}“ nicht"),
-            Problem::ValueExpected => format!("{place} fehlt ein Name oder eine Zahl"),
-            Problem::Expected(text) => format!("{place} fehlt „{text}“"),
-            Problem::WrongType { found: is, needed } => format!(
-                "„{found}“ ist {}, hier passt aber nur: {}",
-                words(is),
-                words(needed)
-            ),
-            _ => format!("„{found}“ kann hier nicht stehen; verbinde Bedingungen mit „and“ oder „or“"),
-        }
     }
 }

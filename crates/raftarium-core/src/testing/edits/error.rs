@@ -42,6 +42,47 @@ pub enum Problem {
         /// The type that its place needs.
         needed: Type,
     },
+    /// The text could mean any of these.
+    Ambiguous(&'static [&'static str]),
+    /// A value is compared with itself. The field has the names that may have been meant, if we know any.
+    SameSides(&'static [&'static str]),
+    /// A name without a receiver stands among names that have one.
+    WhoseValue,
+    /// The meaning depends on whether a program's log starts at 0, at 1, or with a dummy entry.
+    LogStart,
+    /// The meaning depends on whether a program counts the node itself, or on how it divides.
+    OwnCount,
+}
+
+impl ParseError {
+    pub(super) fn new(text: &str, (problem, span): (Problem, Range<usize>)) -> Self {
+        let printable = |ch: char| {
+            if ch.is_whitespace() {
+                ' '
+            } else if ch.is_control() {
+                char::REPLACEMENT_CHARACTER
+            } else {
+                ch
+            }
+        };
+        let found = text.get(span.clone()).unwrap_or_default();
+        let found = found.chars().map(printable).collect();
+        Self { span, found, problem }
+    }
+}
+
+/// Writes the end of a question: “a”, “b” or “c”?
+fn write_choices(f: &mut fmt::Formatter<'_>, mut choices: &[&str]) -> fmt::Result {
+    while let [choice, rest @ ..] = choices {
+        let after = match rest {
+            [] => "?",
+            [_] => " or ",
+            _ => ", ",
+        };
+        write!(f, "“{choice}”{after}")?;
+        choices = rest;
+    }
+    Ok(())
 }
 
 impl Type {
@@ -87,6 +128,30 @@ impl fmt::Display for ParseError {
                     needed.words()
                 )
             }
+            Problem::Ambiguous(choices) => {
+                write!(f, "does “{found}” mean ")?;
+                write_choices(f, choices)
+            }
+            Problem::SameSides([]) => write!(f, "“{found}” compares a value with itself; change one side"),
+            Problem::SameSides(choices) => {
+                write!(f, "“{found}” compares a value with itself; should one side be ")?;
+                write_choices(f, choices)
+            }
+            Problem::WhoseValue => write!(
+                f,
+                "is “{found}” the message’s value or the node’s? Say so as for the other names, for example with \
+                 “args.” or “rf.”"
+            ),
+            Problem::LogStart => write!(
+                f,
+                "“{found}” depends on where your log starts; write it with this rule’s names, in which the log goes \
+                 from “log[1]” to “log[myLastLogIndex]”"
+            ),
+            Problem::OwnCount => write!(
+                f,
+                "does “{found}” count the node itself? Write it with “nodes”, “votes” or “copies”, which do; “/” \
+                 rounds down"
+            ),
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use super::decision::Scope;
 use super::parse::parse;
-use super::{Inputs, Name, ParseError, RuleName, Type, Value};
+use super::tokens::respelled;
+use super::{Inputs, Name, ParseError, RuleName, Type, Value, typed};
 use crate::Index;
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
@@ -36,13 +37,41 @@ impl Expression {
     /// The deepest nesting of parentheses, brackets, `not` and `-`.
     pub const DEPTH_MAX: usize = 16;
 
-    /// Parses the text of a rule.
+    /// Parses the stored text of a rule, whose meaning never changes. It ignores `args.`, `rf.` and `self.` before a
+    /// name, so use [`from_typed`](Self::from_typed) for what a person has just typed.
     ///
     /// # Errors
     /// Returns the first mistake, with its place.
     pub fn parse(rule: RuleName, text: &str) -> Result<Self, ParseError> {
-        let (tree, text) = (parse(rule, text)?, text.to_owned());
+        let tree = parse(rule, text).map_err(|mistake| ParseError::new(text, mistake))?;
+        let text = text.to_owned();
         Ok(Self { rule, text, tree })
+    }
+
+    /// Reads a rule that a person has typed, in our names or as a condition from their own program.
+    ///
+    /// The result's [`text`](Self::text) has our names. That is the text to store: [`parse`](Self::parse) gives the
+    /// same expression for it. Later versions may understand more, or ask more.
+    ///
+    /// ```
+    /// use raftarium_core::edits::{Expression, RuleName};
+    ///
+    /// let rule = Expression::from_typed(RuleName::NewTerm, "if msg.term > self.term:")?;
+    /// assert_eq!(rule.text(), "term > currentTerm");
+    /// # Ok::<(), raftarium_core::edits::ParseError>(())
+    /// ```
+    ///
+    /// # Errors
+    /// Returns a mistake, or a question about something that could mean two things, with its place in `text`.
+    pub fn from_typed(rule: RuleName, text: &str) -> Result<Self, ParseError> {
+        let (text, tree) = typed::read(rule, text).map_err(|mistake| ParseError::new(text, mistake))?;
+        Ok(Self { rule, text, tree })
+    }
+
+    /// If the text has other names than ours, returns it with the names that [`parse`](Self::parse) took them for.
+    #[must_use]
+    pub fn read_as(&self) -> Option<String> {
+        respelled(self.rule, &self.text).filter(|ours| *ours != self.text)
     }
 
     /// The rule as figure 2 has it.
@@ -62,7 +91,7 @@ impl Expression {
         self.rule
     }
 
-    /// The text as it was typed.
+    /// The text as it was parsed, or as [`from_typed`](Self::from_typed) has translated it.
     #[must_use]
     pub fn text(&self) -> &str {
         &self.text
@@ -202,7 +231,7 @@ impl Tree {
         }
     }
 
-    fn is_same_as(&self, other: &Self) -> bool {
+    pub(super) fn is_same_as(&self, other: &Self) -> bool {
         match (&self.part, &other.part) {
             (Part::TermAt(ours), Part::TermAt(theirs)) | (Part::Not(ours), Part::Not(theirs)) => {
                 ours.is_same_as(theirs)

@@ -22,6 +22,7 @@ mod parse;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod typed;
 
 pub use decision::{Decision, Inputs};
 pub use error::{ParseError, Problem};

@@ -2,34 +2,22 @@
 
 use super::expression::{Expression, Operator, Part, Tree};
 use super::tokens::{Spanned, Token, split};
-use super::{Name, ParseError, Problem, RuleName, Type, Value};
+use super::{Name, Problem, RuleName, Type, Value};
 use alloc::boxed::Box;
 use core::ops::Range;
 
-type Parsed<T> = Result<T, (Problem, Range<usize>)>;
+/// A mistake comes with its place in the text.
+pub(super) type Parsed<T> = Result<T, (Problem, Range<usize>)>;
 
-pub(super) fn parse(rule: RuleName, text: &str) -> Result<Tree, ParseError> {
-    parse_tokens(rule, text).map_err(|(problem, span)| ParseError {
-        found: (text.get(span.clone()).unwrap_or_default().chars())
-            .map(|ch| {
-                if ch.is_whitespace() {
-                    ' '
-                } else if ch.is_control() {
-                    char::REPLACEMENT_CHARACTER
-                } else {
-                    ch
-                }
-            })
-            .collect(),
-        span,
-        problem,
-    })
-}
-
-fn parse_tokens(rule: RuleName, text: &str) -> Parsed<Tree> {
+pub(super) fn check_length(text: &str) -> Parsed<()> {
     if text.len() > Expression::BYTES_MAX {
         return Err((Problem::TooLong, text.len()..text.len()));
     }
+    Ok(())
+}
+
+pub(super) fn parse(rule: RuleName, text: &str) -> Parsed<Tree> {
+    check_length(text)?;
     let tokens = split(rule, text)?;
     let mut parser = Parser {
         rest: &tokens,

@@ -1,4 +1,6 @@
 //! Splits the text of a rule into tokens. Go's and Python's spellings give the same tokens as ours.
+//!
+//! Links store such texts, so a word must keep its meaning. New spellings belong in `typed`.
 
 use super::expression::Operator;
 use super::{Name, Problem, Rpc, RuleName, Value};
@@ -126,6 +128,36 @@ fn first_token(rule: RuleName, text: &str) -> (Result<Token, Problem>, usize) {
     )
 }
 
+/// For a word of the language other than a name, returns how we spell it. Operators stay as they are.
+pub(super) fn our_spelling(word: &str) -> Option<&str> {
+    let (_, token) = WORDS.iter().find(|(known, _)| folded(known).eq(folded(word)))?;
+    Some(token.spelling().unwrap_or(word))
+}
+
+/// Returns the text with our spelling of each word that [`split`] finds in it.
+pub(super) fn respelled(rule: RuleName, text: &str) -> Option<String> {
+    let (mut ours, mut done) = (String::new(), 0);
+    for (token, span) in split(rule, text).ok()? {
+        if let Some(spelling) = token.spelling() {
+            ours += text.get(done..span.start)?;
+            ours += spelling;
+            done = span.end;
+        }
+    }
+    Some(ours + text.get(done..)?)
+}
+
+impl Token {
+    /// `None` for numbers, signs and operators.
+    fn spelling(self) -> Option<&'static str> {
+        if let Self::Name(name) = self {
+            return Some(name.text());
+        }
+        let (word, _) = WORDS.iter().find(|(_, token)| *token == self)?;
+        (!matches!(self, Self::Operator(_) | Self::Not)).then_some(word)
+    }
+}
+
 fn known_words(rule: RuleName) -> impl Iterator<Item = (&'static str, Token)> {
     let names = rule.names().map(|name| (name.text(), Token::Name(name)));
     names.chain(WORDS.iter().copied())
@@ -139,13 +171,13 @@ fn bare(word: &str) -> &str {
 }
 
 /// `last_log_term` and `LastLogTerm` are the same name.
-fn folded(word: &str) -> impl Iterator<Item = char> {
+pub(super) fn folded(word: &str) -> impl Iterator<Item = char> {
     word.chars()
         .filter(|ch| *ch != '_')
         .map(|ch| ch.to_ascii_lowercase())
 }
 
-fn suggestion(rule: RuleName, word: &str) -> Option<&'static str> {
+pub(super) fn suggestion(rule: RuleName, word: &str) -> Option<&'static str> {
     let typed: String = folded(bare(word)).collect();
     let is_typed = |known: &str| folded(known).eq(typed.chars());
     if let Some((_, meant)) = MISTAKES.iter().find(|(mistake, _)| is_typed(mistake)) {

@@ -125,7 +125,7 @@ fn parse(given: &str) -> Result<Expression, String> {
             "--rule needs NAME=TEXT, as in 'win=2 * votes >= nodes'; the names are {names}"
         ));
     };
-    Expression::parse(rule, text).map_err(|error| {
+    Expression::from_typed(rule, text).map_err(|error| {
         let (name, before) = (rule.name(), text.get(..error.span.start).unwrap_or_default());
         match error.found.is_empty() {
             true => format!("--rule {name}: {error}"),
