@@ -9,6 +9,7 @@ use crate::conditions::rule::Rule;
 use crate::conditions::texts::switch_rule;
 use crate::i18n;
 use crate::story::about::About;
+use crate::story::deviates;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
 use crate::topology::links::link_across;
@@ -58,7 +59,7 @@ impl Caption {
     pub fn of(cluster: &Cluster, feed: &Feed) -> Self {
         let news = feed.new_leader().filter(|line| is_as_elected(line, cluster));
         let news: Option<&Line> = news.or_else(|| feed.latest()).map(AsRef::as_ref);
-        if let Some(state) = no_majority(cluster).map(|state| state.with_caveat(cluster)) {
+        if let Some(state) = no_majority(cluster).filter(|_| !deviates(cluster)) {
             // Votes that were on their way can still elect a leader.
             let is_told =
                 |line: &&Line| line.content.fact == Some(Fact::Gesture) || is_as_elected(line, cluster);
@@ -72,7 +73,7 @@ impl Caption {
             };
         }
         if let Some(caption) = partial::caption(cluster, feed.unrest()) {
-            return caption.with_caveat(cluster);
+            return caption;
         }
         let is_in_progress = news.is_some_and(|line| line.content.state == State::InProgress);
         let quiet = news.map(|line| feed.unrest().until.since(line.at));
@@ -83,9 +84,6 @@ impl Caption {
             return Self::without_story(cluster);
         };
         let (mut caption, fact) = (Self::of_line(line), line.content.fact);
-        if line.content.state == State::Stuck {
-            caption = caption.with_caveat(cluster);
-        }
         if let Some(Fact::Removed(node)) = fact {
             caption.remedy = Some(Remedy {
                 label: texts::TAKE_OFF_STAGE.into(),
@@ -108,14 +106,6 @@ impl Caption {
             }
         }
         caption
-    }
-
-    /// A prediction counts majorities, which a rewritten rule may not need.
-    fn with_caveat(mut self, cluster: &Cluster) -> Self {
-        if has_other_quorum(cluster) {
-            self.says = texts::by_the_paper(&self.says);
-        }
-        self
     }
 
     pub(crate) fn reads_like(&self, other: &Self) -> bool {

@@ -188,6 +188,7 @@ impl Lines {
             self.checkpoints.clear();
         }
         self.story.network.tells_consequences = !cluster.is_real() && cluster.given().is_none();
+        self.story.network.deviates = super::deviates(cluster);
         self.story.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
         for record in journal.since(self.story.next.max(journal.start())) {
             let last_checkpoint = self.checkpoints.last().map_or(0, |checkpoint| checkpoint.next.0);
@@ -378,7 +379,7 @@ impl Story {
         {
             self.network.logs.mark_back(follower);
         }
-        for line in self.retries.take(record, &self.network, cluster.settings()) {
+        for line in self.retries.take(record, &self.network, cluster) {
             self.add_news(line);
         }
         self.take_traffic(record, cluster);

@@ -13,3 +13,12 @@ pub mod silence;
 pub(crate) mod tests;
 pub mod texts;
 pub mod why;
+
+use raft_sim::{Cluster, HostRules, Rules};
+
+/// Returns `true` if a switch is off, or a rule is or was rewritten. The story then tells only what has happened: its
+/// predictions and most of its reasons follow from the paper's rules.
+fn deviates(cluster: &Cluster) -> bool {
+    let settings = cluster.settings();
+    cluster.is_edited() || settings.rules != Rules::ALL || settings.host_rules != HostRules::ALL
+}

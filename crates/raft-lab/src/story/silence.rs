@@ -46,11 +46,11 @@ pub fn lag(cluster: &Cluster, node: NodeId, entry: LogId) -> Option<Lag> {
         .node_ids()
         .filter_map(|node| cluster.entry(node, entry.index));
     let committed = copies.find(|copy| copy.committed_by_leader)?;
-    Some(if committed.id == entry {
-        Lag::CommittedElsewhere
-    } else {
-        Lag::LostElsewhere
-    })
+    if committed.id == entry {
+        return Some(Lag::CommittedElsewhere);
+    }
+    // Under other rules, the entry can still replace the committed one.
+    (!super::deviates(cluster)).then_some(Lag::LostElsewhere)
 }
 
 /// Returns why the client gets no answer to this command. `None` if the client is not waiting for an answer,

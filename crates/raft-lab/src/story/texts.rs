@@ -52,6 +52,17 @@ pub(super) fn gets_no_answer(node: NodeId, from: &[NodeId]) -> String {
     )
 }
 
+pub(super) fn reaches_majority(leader: NodeId, has_majority: bool) -> String {
+    let leader = node_name(leader);
+    match has_majority {
+        true => say!(
+            "{leader} still reaches a majority",
+            "{leader} erreicht noch eine Mehrheit"
+        ),
+        false => say!("{leader} reaches no majority", "{leader} erreicht keine Mehrheit"),
+    }
+}
+
 pub(super) fn link_is_cut(to: NodeId) -> String {
     let to = node_name(to);
     say!("Its link to {to} is cut", "Seine Verbindung zu {to} ist getrennt")

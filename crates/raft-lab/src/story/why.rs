@@ -9,6 +9,7 @@ pub mod texts;
 use crate::format::with_capital;
 use crate::i18n::{self, Text};
 use crate::story::causes::{outage, past};
+use crate::story::deviates;
 use crate::story::entry::{is_committed_elsewhere, state};
 use crate::story::safe::texts::{COMMITS_ARE_UNKNOWN, why_safe};
 use crate::story::silence::texts::entry_lags;
@@ -157,9 +158,14 @@ impl Why {
         let description = describe_from(journal, record, i18n::language());
         numbers.extend(description.why.as_deref().map(with_capital));
         let (steps, more) = chain(journal, record);
+        let rule = rule(&record.what, question);
         Self {
             title: with_capital(&description.title()),
-            rule: rule(&record.what, question).to_owned(),
+            rule: match deviates(cluster) && !rule.is_empty() && !matches!(record.what, EventKind::Broken(_))
+            {
+                true => texts::by_the_paper(rule),
+                false => rule.to_owned(),
+            },
             numbers,
             section: description.section.or(section(&record.what, question)),
             steps,
@@ -499,7 +505,7 @@ fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
                                 .filter(|(voter, granted)| *granted == yes && voters.contains(voter))
                                 .count()
                         };
-                        let needed = majority(voters.len());
+                        let needed = needed(cluster, voters);
                         texts::votes_so_far(node_name(view.id), count(true), count(false), needed)
                     }));
                 }
@@ -511,6 +517,11 @@ fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
         _ => {}
     }
     sentences
+}
+
+/// Returns `None` if other rules may ask for another number than a majority.
+fn needed(cluster: &Cluster, voters: &[NodeId]) -> Option<usize> {
+    (!deviates(cluster)).then(|| majority(voters.len()))
 }
 
 /// Returns the groups of voters that each need a majority: two in a joint configuration (§6).
@@ -537,7 +548,7 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
         return vec![with_capital(&state(entry, &view)) + "."];
     }
     if let Some(table) = cluster.given().filter(|_| cluster.now() == Instant::ZERO) {
-        let safe = table.is_safe(entry.id).then(|| why_safe(table, entry.id));
+        let safe = (table.is_safe(entry.id) && !deviates(cluster)).then(|| why_safe(table, entry.id));
         return safe.into_iter().chain([COMMITS_ARE_UNKNOWN.into()]).collect();
     }
     let Some(leader) = leader else {
@@ -570,11 +581,11 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
             .chain(others)
             .map(|voter| node_name(*voter).to_string())
             .collect();
-        let needed = majority(voters.len());
+        let needed = needed(cluster, voters);
         texts::held_by(node_name(leader.id), &holders.join(", "), holders.len(), needed)
     });
     let mut sentences: Vec<_> = counted.collect();
-    if term != status.term.0 {
+    if term != status.term.0 && !deviates(cluster) {
         sentences.push(texts::of_older_term(term, status.term.0));
     }
     sentences

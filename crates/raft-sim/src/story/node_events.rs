@@ -357,8 +357,8 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
             };
             description(who, says, Importance::Detail).because(tr!(
                 language,
-                "{yes} yes and {no} no so far; it needs at least {needed} yes",
-                "bisher {yes} Ja und {no} Nein; nötig sind mindestens {needed} Ja"
+                "{yes} yes and {no} no so far; a majority takes at least {needed}",
+                "bisher {yes} Ja und {no} Nein; eine Mehrheit sind mindestens {needed}"
             ))
         }
         other => describe_other(language, who, other),

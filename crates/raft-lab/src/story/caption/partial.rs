@@ -4,6 +4,7 @@
 
 use super::{Caption, Remedy, texts};
 use crate::conditions::rule::{Rule, current_settings};
+use crate::story::deviates;
 use crate::story::lines::Unrest;
 use crate::topology::reach::Reach;
 use raft_sim::{Cluster, NodeId, NodeView, Observed, Role, Running};
@@ -24,7 +25,11 @@ pub(super) fn caption(cluster: &Cluster, unrest: Unrest) -> Option<Caption> {
     let reach = Reach::of(cluster);
     let timeout = cluster.timing_of(NodeId(1)).election_timeout_max;
     // Every node first gets the time to try an election.
-    if !reach.has_cuts() || cluster.is_real() || unrest.until.since(unrest.since) < timeout {
+    if !reach.has_cuts()
+        || cluster.is_real()
+        || deviates(cluster)
+        || unrest.until.since(unrest.since) < timeout
+    {
         return None;
     }
     let members = cluster.configuration();

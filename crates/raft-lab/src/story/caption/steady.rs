@@ -2,6 +2,7 @@
 
 use super::{Caption, WRITES_UNTIL_CALM, leaders, texts};
 use crate::story::about::About;
+use crate::story::deviates;
 use crate::story::entry::{is_bookkeeping, short_content};
 use crate::topology::reach::Reach;
 use raft_sim::{Cluster, Index, Micros, NodeId, Observed, Running};
@@ -20,7 +21,7 @@ pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> 
     let mut older = leaders(cluster);
     older.retain(|node| *node != leader);
     if !older.is_empty() {
-        let is_due = quiet >= Some(QUIET_UNTIL_LEADERS) && !cluster.is_real();
+        let is_due = quiet >= Some(QUIET_UNTIL_LEADERS) && !cluster.is_real() && !deviates(cluster);
         return is_due.then(|| several_leaders(cluster, leader, &older)).flatten();
     }
     if writes < WRITES_UNTIL_LAG || !cluster.is_writing() {
@@ -35,13 +36,19 @@ pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> 
         };
         return Some(Caption {
             says: texts::falls_behind(&behind) + ".",
-            why: format!("{cause}. {}.", texts::STILL_A_MAJORITY),
+            why: match deviates(cluster) {
+                true => cause + ".",
+                false => format!("{cause}. {}.", texts::STILL_A_MAJORITY),
+            },
             ..Caption::default()
         });
     }
     (writes >= WRITES_UNTIL_CALM && is_healthy(cluster)).then(|| Caption {
         says: texts::KEEPS_WRITING.into(),
-        why: texts::commits_each(leader),
+        why: match deviates(cluster) {
+            true => String::new(),
+            false => texts::commits_each(leader),
+        },
         is_routine: true,
         ..Caption::default()
     })
@@ -65,13 +72,12 @@ fn several_leaders(cluster: &Cluster, leader: NodeId, older: &[NodeId]) -> Optio
     let commits = older
         .iter()
         .filter_map(|node| Some(cluster.node(*node)?.status.commit));
-    let caption = Caption {
+    Some(Caption {
         says: texts::several_leaders(older.len() + 1, leader),
         why: texts::cannot_commit(older, doomed.as_deref()),
         about: About::entries_from(commits.min().map(|commit| Index(commit.0 + 1))),
         ..Caption::default()
-    };
-    Some(caption.with_caveat(cluster))
+    })
 }
 
 /// Returns the last write in a replaced leader's log that no leader has committed.

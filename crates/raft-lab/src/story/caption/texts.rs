@@ -88,9 +88,3 @@ pub(super) const NOBODY_CAN_WIN_WHY: Text = Text::new(
     "Those that reach a majority have logs that are behind. No setting cures that.",
     "Wer eine Mehrheit erreicht, dessen Log liegt zurück. Dagegen hilft keine Einstellung.",
 );
-pub(super) fn by_the_paper(says: &str) -> String {
-    say!(
-        "By the paper’s rules: {says}",
-        "Nach den Regeln des Papers: {says}"
-    )
-}

@@ -36,6 +36,8 @@ pub(super) struct UserAction {
     consequence: Option<Consequence>,
     is_by_user: bool,
     explains_timers: bool,
+    /// True if its usual explanation is a promise that a switch can break.
+    omits_reason: bool,
     over: bool,
 }
 
@@ -82,6 +84,9 @@ impl UserAction {
             consequence: Consequence::of(action, network),
             is_by_user,
             explains_timers: false,
+            omits_reason: network.deviates
+                && leader_term.is_none()
+                && matches!(action, Action::Configure { .. } | Action::ShutDown { .. }),
             over: false,
         })
     }
@@ -182,6 +187,9 @@ impl UserAction {
 
     pub(super) fn content(&self) -> LineContent {
         let mut content = self.description();
+        if self.omits_reason {
+            content.why.clear();
+        }
         let Some(consequence) = &self.consequence else {
             let stops_leader = matches!(self.action, Action::Stop { .. }) && self.leader_term.is_some();
             content.fact = (stops_leader && self.is_by_user).then_some(Fact::Gesture);

@@ -141,7 +141,8 @@ impl ClusterEvent {
                 node,
                 term: *term,
                 why: *why,
-                is_disrupted: matches!(why, RoleReason::HigherTerm { theirs, ours, .. }
+                is_disrupted: !network.deviates
+                    && matches!(why, RoleReason::HigherTerm { theirs, ours, .. }
                     if theirs.0 > ours.0.saturating_add(1) && network.last_leader_term() <= *ours),
                 successor: match why {
                     RoleReason::HigherTerm { theirs, .. } => network.leader_in(*theirs),
@@ -150,14 +151,19 @@ impl ClusterEvent {
                 cause: network.ended_fault.map(|ended| ended.fault),
             },
             &Event::Truncated {
-                first, last, leader, ..
-            } if network.logs.was_committed(first, last) => Self::Other(Box::new(LineContent {
-                subject: names(&[leader]),
-                says: texts::overwrites_committed(node),
-                why: texts::was_committed(first.index),
-                state: State::Bad,
-                ..LineContent::default()
-            })),
+                first,
+                last,
+                leader,
+                theirs,
+            } if theirs != first.term && network.logs.was_committed(first, last) => {
+                Self::Other(Box::new(LineContent {
+                    subject: names(&[leader]),
+                    says: texts::overwrites_committed(node),
+                    why: texts::was_committed(first.index),
+                    state: State::Bad,
+                    ..LineContent::default()
+                }))
+            }
             &Event::Truncated {
                 first, last, leader, ..
             } => {
@@ -168,6 +174,10 @@ impl ClusterEvent {
                     last,
                     named: write.map_or(first.index, |write| write.entry.index),
                 };
+                // Under other rules, the logs may differ before these entries, and the sender may be a former leader.
+                if network.deviates {
+                    return Some(Self::Other(Box::new(with_repair(repair, Self::describe(record)))));
+                }
                 let write = write.cloned();
                 Self::Repair {
                     leader,
@@ -322,20 +332,18 @@ impl ClusterEvent {
                 leader,
                 repair,
                 write,
-            } => LineContent {
-                subject: names(&[*leader]),
-                says: texts::repairs(repair.follower),
-                why: match write {
-                    Some(write) => texts::write_replaced(repair.follower, write),
-                    None => texts::agree_up_to(repair.first.index.previous(), repair.follower),
+            } => with_repair(
+                *repair,
+                LineContent {
+                    subject: names(&[*leader]),
+                    says: texts::repairs(repair.follower),
+                    why: match write {
+                        Some(write) => texts::write_replaced(repair.follower, write),
+                        None => texts::agree_up_to(repair.first.index.previous(), repair.follower),
+                    },
+                    ..content
                 },
-                fact: Some(Fact::Repaired(*repair)),
-                about: About {
-                    followers: vec![repair.follower],
-                    ..About::entries_from(Some(repair.first.index))
-                },
-                ..content
-            },
+            ),
             Self::StepsDown {
                 node,
                 term,
@@ -414,6 +422,17 @@ impl ClusterEvent {
             },
             Self::Departure { content, .. } | Self::Other(content) => (**content).clone(),
         }
+    }
+}
+
+fn with_repair(repair: Repair, content: LineContent) -> LineContent {
+    LineContent {
+        fact: Some(Fact::Repaired(repair)),
+        about: About {
+            followers: vec![repair.follower],
+            ..About::entries_from(Some(repair.first.index))
+        },
+        ..content
     }
 }
 

@@ -49,7 +49,9 @@ pub(super) fn returning(record: &Record, network: &Network) -> Option<(NodeId, N
         }) if logs.is_committed(first.index) => (*leader, record.node?),
         _ => return None,
     };
-    (logs.was_away(follower) && can_replicate(leader, follower, network)).then_some((leader, follower))
+    // Under other rules, logs that end alike may still differ, and a follower may never catch up.
+    (!network.deviates && logs.was_away(follower) && can_replicate(leader, follower, network))
+        .then_some((leader, follower))
 }
 
 fn can_replicate(leader: NodeId, follower: NodeId, network: &Network) -> bool {

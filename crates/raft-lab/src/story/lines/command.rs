@@ -6,7 +6,7 @@ pub(super) mod texts;
 use super::network::Network;
 use super::{Disks, Effect, Fact, Line, LineContent, State};
 use crate::story::about::About;
-use crate::story::texts::{CLIENT, gets_no_answer, names};
+use crate::story::texts::{CLIENT, gets_no_answer, names, reaches_majority};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Outcome};
 use raft_sim::{
@@ -231,7 +231,7 @@ impl Command {
             _ => None,
         };
         match of {
-            Some(of) if Some(of) == self.submission => self.handle_record(record, taken),
+            Some(of) if Some(of) == self.submission => self.handle_record(record, network, taken),
             Some(_) => Effect::StaysInPlace,
             None if self.is_passed_on(record) => {
                 *taken = true;
@@ -299,7 +299,7 @@ impl Command {
     }
 
     /// Processes a journal record that contains the `SubmissionId` of this request.
-    fn handle_record(&mut self, record: &Record, taken: &mut bool) -> Effect {
+    fn handle_record(&mut self, record: &Record, network: &Network, taken: &mut bool) -> Effect {
         *taken = true;
         let from = record.node.unwrap_or(self.node);
         match &record.what {
@@ -323,6 +323,8 @@ impl Command {
                 self.entries.push(Entry::of(*entry, from));
                 return Effect::MovesToTop;
             }
+            // Under other rules, a copy that is left can still be committed.
+            EventKind::Superseded { .. } if network.deviates && self.lost.is_none() => {}
             EventKind::Superseded { entry, .. } => {
                 self.end = Some(End::Lost { term: entry.term });
                 if self.lost.is_some() {
@@ -399,6 +401,7 @@ impl Command {
             };
         }
         if self.is_second
+            && !self.is_acknowledged
             && network.leads(self.node).is_some()
             && network.runs(self.node)
             && !network.reaches_majority(self.node)
@@ -406,7 +409,7 @@ impl Command {
             return LineContent {
                 subject: texts::SECOND_CLIENT.into(),
                 says: texts::sends(&self.name, self.node),
-                why: texts::too_few_can_store(&network.reach(self.node), network.needed()),
+                why: too_few(self.node, network),
                 state: State::Stuck,
                 ..LineContent::default()
             };
@@ -432,6 +435,7 @@ impl Command {
                 says: texts::COMMITTED.into(),
                 fact: Some(Fact::Committed),
                 why: match (with, reported) {
+                    _ if network.deviates => texts::counted(stored),
                     (Some(with), _) => texts::committed_with(*with),
                     (None, Some(leader)) => texts::reported_by(*leader),
                     (None, None) => texts::stored_by(stored, network.needed()),
@@ -521,10 +525,10 @@ impl Command {
         let content = LineContent {
             subject: self.name.clone(),
             term: Some(entry.id.term),
-            disks: Some(Disks { stored, needed }),
+            disks: network.quorum().map(|needed| Disks { stored, needed }),
             ..LineContent::default()
         };
-        if entry.replaced {
+        if entry.replaced && !network.deviates {
             return LineContent {
                 says: texts::WILL_BE_REPLACED.into(),
                 why: texts::REPLACED_ELSEWHERE.into(),
@@ -537,10 +541,15 @@ impl Command {
         }
         if !network.reaches_majority(entry.leader) {
             return LineContent {
-                says: texts::STUCK.into(),
+                says: if network.deviates {
+                    texts::NOT_COMMITTED
+                } else {
+                    texts::STUCK
+                }
+                .into(),
                 why: match network.unheard_voters(entry.leader) {
-                    Some(others) => gets_no_answer(entry.leader, &others),
-                    None => texts::too_few_can_store(&network.reach(entry.leader), needed),
+                    Some(others) if !network.deviates => gets_no_answer(entry.leader, &others),
+                    _ => too_few(entry.leader, network),
                 },
                 state: State::Stuck,
                 ..content
@@ -551,6 +560,7 @@ impl Command {
             subject: names(&[entry.leader]),
             says: texts::copies(&self.name),
             why: match older {
+                _ if network.deviates => String::new(),
                 Some(term) if stored >= needed => texts::of_older_term(entry.id.term, term),
                 _ => texts::committed_once(entry.leader, needed, network.voters().len()),
             },
@@ -585,6 +595,13 @@ impl Command {
             state: State::Stuck,
             ..content
         }
+    }
+}
+
+fn too_few(leader: NodeId, network: &Network) -> String {
+    match network.quorum() {
+        Some(needed) => texts::too_few_can_store(&network.reach(leader), needed),
+        None => reaches_majority(leader, false),
     }
 }
 
@@ -659,12 +676,11 @@ impl Entry {
                         self.store(node);
                     }
                 }
-                // Only a rewritten rule lets a follower commit more than its leader has reported.
+                // Under other rules, a follower may commit an entry that its leader has not, or does not even have.
                 Event::Committed {
-                    why: CommitReason::LeaderSaid { commit, .. },
-                    upto,
+                    why: CommitReason::LeaderSaid { .. },
                     ..
-                } if upto > commit && *commit < index => {}
+                } if network.deviates => {}
                 // A follower's commit. It is reached only if the events of the leader are not known.
                 // Otherwise the leader's own commit has already decided the outcome.
                 Event::Committed {
@@ -707,9 +723,14 @@ impl Entry {
         None
     }
 
-    /// Returns true if a committed entry rules this one out and no running node stores this one.
+    /// Returns true if a committed entry rules this one out and no running node stores this one. Under other rules,
+    /// a stopped node can bring it back.
     fn is_lost(&self, network: &Network) -> bool {
-        self.replaced && !self.holders.iter().any(|node| network.runs(*node))
+        self.replaced
+            && !self
+                .holders
+                .iter()
+                .any(|node| network.deviates || network.runs(*node))
     }
 
     fn drop_from(&mut self, node: NodeId) {

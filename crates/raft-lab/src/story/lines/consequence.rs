@@ -3,7 +3,7 @@
 mod texts;
 
 use super::network::Network;
-use crate::story::texts::link_is_cut;
+use crate::story::texts::{link_is_cut, reaches_majority};
 use raft_sim::{Action, NodeId};
 
 #[derive(Clone, Debug)]
@@ -47,10 +47,13 @@ impl Consequence {
             },
             Action::Partition { .. } => leadership(None, network),
             Action::MendAll => match network.running_leaders()[..] {
-                [] => texts::no_leader(network.needed()),
-                [_] if !network.has_healed_leader => texts::NOTHING_CHANGES.into(),
+                [] => texts::no_leader(network.quorum()),
+                [_] if !network.has_healed_leader && !network.deviates => texts::NOTHING_CHANGES.into(),
                 [(leader, _)] => texts::reaches_all(leader),
-                ref leaders => texts::leaders_meet(&Vec::from_iter(leaders.iter().map(|(node, _)| *node))),
+                ref leaders => texts::leaders_meet(
+                    &Vec::from_iter(leaders.iter().map(|(node, _)| *node)),
+                    network.deviates,
+                ),
             },
             // The election that follows has its own line.
             Action::Stop { node }
@@ -66,7 +69,7 @@ impl Consequence {
             Action::Restart { node } => match network.running_leaders().last() {
                 Some((leader, _)) if network.is_cut(*leader, node) => link_is_cut(*leader),
                 Some((leader, _)) => texts::reaches_again(*leader, node),
-                None => texts::no_leader(network.needed()),
+                None => texts::no_leader(network.quorum()),
             },
             _ => return None,
         };
@@ -79,7 +82,7 @@ fn are_followers(nodes: &[NodeId], network: &Network) -> bool {
         let follows = |node: &NodeId| {
             network.leads(*node).is_none() && !network.campaigns(*node) && network.can_talk(leader, *node)
         };
-        nodes.iter().all(follows)
+        !network.deviates && nodes.iter().all(follows)
     })
 }
 
@@ -98,7 +101,7 @@ fn leadership(stopped: Option<NodeId>, network: &Network) -> String {
     let leaders = network.running_leaders();
     match leaders.iter().rfind(|(leader, _)| Some(*leader) != stopped) {
         Some((leader, _)) => majority(*leader, stopped, network),
-        None => texts::no_leader(network.needed()),
+        None => texts::no_leader(network.quorum()),
     }
 }
 
@@ -107,5 +110,5 @@ fn majority(leader: NodeId, stopped: Option<NodeId>, network: &Network) -> Strin
         .reach(leader)
         .into_iter()
         .filter(|node| Some(*node) != stopped);
-    texts::reaches_majority(leader, reached.count() >= network.needed() as usize)
+    reaches_majority(leader, reached.count() >= network.needed() as usize)
 }

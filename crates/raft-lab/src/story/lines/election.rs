@@ -6,7 +6,7 @@ use super::late_effect::{EndedFault, texts as late};
 use super::network::Network;
 use super::{Effect, Fact, LineContent, State};
 use crate::story::about::About;
-use crate::story::texts::{leads, link_is_cut, names, too_slow};
+use crate::story::texts::{leads, link_is_cut, names, reaches_majority, too_slow};
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::{Event, EventKind, Instant, NodeId, Record, Role, Term};
 
@@ -173,7 +173,8 @@ impl Election {
                 if *granted && *from != node && !candidate.votes.contains(from) {
                     candidate.votes.push(*from);
                 }
-                candidate.has_lost = yes < needed && (yes + no) as usize >= network.reach(node).len();
+                candidate.has_lost =
+                    !network.deviates && yes < needed && (yes + no) as usize >= network.reach(node).len();
                 // A split vote is certain once all replies are in, long before its candidates give up.
                 let asked = || self.candidates.iter().filter(|one| one.asks);
                 let is_split = asked().count() > 1 && asked().all(|one| one.has_lost || !one.runs);
@@ -421,7 +422,7 @@ impl Election {
             }) => LineContent {
                 subject: names(&[*node]),
                 says: texts::GIVES_UP.into(),
-                why: texts::hears_leader(*leader),
+                why: texts::hears_leader(*leader, network.deviates),
                 ..content
             },
             Some(End::Stopped) => LineContent {
@@ -463,7 +464,7 @@ impl Election {
                     }
                     _ => vec![first.node],
                 };
-                if let Some(leader) = incumbent.filter(|_| !first.asks) {
+                if let Some(leader) = incumbent.filter(|_| !first.asks && !network.deviates) {
                     return LineContent {
                         subject: names(&nodes),
                         ..self.asks_to_take_over(first, leader, network)
@@ -499,7 +500,7 @@ impl Election {
         match self.late_cause(first, network) {
             Some(cause) if !is_third => cause,
             _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
-            _ => texts::election_reason(named, first.why),
+            _ => texts::election_reason(named, first.why, network.deviates),
         }
     }
 
@@ -519,7 +520,7 @@ impl Election {
 
     /// Describes a pre-vote against a leader that is at work. Returns `None` if it is told as any other election.
     fn challenge(&self, leader: NodeId, network: &Network) -> Option<LineContent> {
-        let [candidate] = &self.candidates[..] else {
+        let ([candidate], false) = (&self.candidates[..], network.deviates) else {
             return None;
         };
         let (says, why, state) = match (&self.end, self.commonest_refusal(candidate.node)) {
@@ -577,6 +578,9 @@ impl Election {
     /// Explains why no candidate can win. Candidates on different sides of a split network reach different
     /// voters.
     fn too_few(&self, candidates: &[NodeId], network: &Network) -> String {
+        if network.deviates {
+            return reaches_majority(candidates[0], false);
+        }
         let reach = |node: NodeId| {
             let mut reach = network.reach(node);
             reach.sort_unstable();
@@ -604,11 +608,14 @@ impl Election {
             return LineContent {
                 subject: texts::SPLIT_VOTE.into(),
                 says: texts::in_term(self.term),
-                why: format!(
-                    "{}. {}",
-                    texts::split_votes(&votes, self.needed(network)),
-                    texts::TIMERS_TOO_CLOSE
-                ),
+                why: match network.deviates {
+                    true => texts::votes_got(&votes),
+                    false => format!(
+                        "{}. {}",
+                        texts::split_votes(&votes, self.needed(network)),
+                        texts::TIMERS_TOO_CLOSE
+                    ),
+                },
                 ..content
             };
         }

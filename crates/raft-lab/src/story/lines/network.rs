@@ -3,7 +3,6 @@
 use super::late_effect::EndedFault;
 use super::logs::Logs;
 use crate::topology::islands::groups;
-use raft_sim::edits::RuleName;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
     Action, Event, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId, PacketKind, Record, Role,
@@ -63,8 +62,8 @@ pub(super) struct Network {
     too_slow: Option<(Micros, Micros)>,
     /// True if the rule is off that a read waits for the state machine.
     pub(super) reads_skip_apply: bool,
-    /// Whether the rule that counts votes is rewritten, and the one that counts copies.
-    has_other_quorum: [bool; 2],
+    /// See [`crate::story::deviates`].
+    pub(super) deviates: bool,
     pub(super) logs: Logs,
     /// Nodes that ask for votes or pre-votes.
     campaigning: BTreeSet<NodeId>,
@@ -102,7 +101,7 @@ impl Network {
         }
         let latest = self.transit_times.into_iter().min().zip(self.timeout);
         let latest = latest.filter(|(transit, timeout)| transit.0.saturating_mul(2) >= timeout.0);
-        self.too_slow = latest.and(self.too_slow.or(latest));
+        self.too_slow = latest.and(self.too_slow.or(latest)).filter(|_| !self.deviates);
     }
 
     /// Returns the time of a message and the election timeout, if a round trip outlasts the timeout (§5.6).
@@ -126,7 +125,7 @@ impl Network {
         self.logs.take(record);
         self.unrest.until = record.at;
         if let EventKind::Acted(action) = &record.what {
-            self.ended_fault = EndedFault::after(action, record.at, self);
+            self.ended_fault = EndedFault::after(action, record.at, self).filter(|_| !self.deviates);
             self.leaders_found = 0;
             self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
         } else if self
@@ -275,10 +274,6 @@ impl Network {
             Action::CutBoth { a, b } => cut.extend([(*a, *b), (*b, *a)]),
             Action::MendBoth { a, b } => cut.retain(|way| *way != (*a, *b) && *way != (*b, *a)),
             Action::MendAll => cut.clear(),
-            Action::EditRule {
-                rule: rule @ (RuleName::Win | RuleName::Commit),
-                text,
-            } => self.has_other_quorum[usize::from(*rule == RuleName::Commit)] = text != rule.paper_text(),
             Action::Partition { groups } => {
                 let groups = self.sides(groups);
                 let side = |node: &NodeId| groups.iter().position(|group| group.contains(node));
@@ -442,6 +437,11 @@ impl Network {
         u32::try_from(self.voters().len() / 2 + 1).unwrap_or(u32::MAX)
     }
 
+    /// Returns the number of votes or copies that it takes. `None` if other rules may ask for another number.
+    pub(super) fn quorum(&self) -> Option<u32> {
+        (!self.deviates).then(|| self.needed())
+    }
+
     /// Returns the voters with which a node can exchange messages. The list begins with the node itself, if
     /// it is running.
     pub(super) fn reach(&self, from: NodeId) -> Vec<NodeId> {
@@ -462,9 +462,8 @@ impl Network {
         (self.runs(node) && others.iter().any(receives)).then_some(others)
     }
 
-    /// Returns true if a node can exchange messages with a majority, or a rewritten rule may ask for fewer.
+    /// Returns true if a node can exchange messages with a majority.
     pub(super) fn reaches_majority(&self, from: NodeId) -> bool {
-        self.has_other_quorum.contains(&true)
-            || self.reach(from).len() >= usize::try_from(self.needed()).unwrap_or(usize::MAX)
+        self.reach(from).len() >= usize::try_from(self.needed()).unwrap_or(usize::MAX)
     }
 }

@@ -6,7 +6,7 @@ use super::command::{Entry, texts::command};
 use super::network::Network;
 use super::{Line, LineContent, OPEN_LINES_MAX};
 use raft_sim::kv::ClientRequest;
-use raft_sim::{AskReason, EventId, EventKind, Index, NodeId, PacketKind, Record, Settings, SubmissionId};
+use raft_sim::{AskReason, Cluster, EventId, EventKind, Index, NodeId, PacketKind, Record, SubmissionId};
 use std::collections::BTreeMap;
 use texts::{answered, failed, has_answer, repeated, retried};
 
@@ -42,7 +42,8 @@ impl Retries {
     }
 
     /// Returns the lines that a record adds.
-    pub(super) fn take(&mut self, record: &Record, network: &Network, settings: &Settings) -> Vec<Line> {
+    pub(super) fn take(&mut self, record: &Record, network: &Network, cluster: &Cluster) -> Vec<Line> {
+        let settings = cluster.settings();
         let rules = &settings.host_rules;
         let deduplicates =
             settings.client.sessions && rules.commands_done_once && rules.client_keeps_its_number;
@@ -52,7 +53,12 @@ impl Retries {
             let content = attempts
                 .track_exchange(*submission, record)
                 .map(|content| (record.id, content));
-            let repeats = attempts.commit(record, network, deduplicates);
+            let mut repeats = attempts.commit(record, network, deduplicates);
+            // Under other rules, a session may be forgotten, and the first commit may be overwritten.
+            if network.deviates && (deduplicates || cluster.violations().any(|(event, _)| event < record.id))
+            {
+                repeats.clear();
+            }
             lines.extend(content.into_iter().chain(repeats).map(|(id, content)| Line {
                 id,
                 event: record.id,

@@ -157,7 +157,7 @@ fn uncommitted_entry_is_explained_by_the_missing_majority() {
     cluster.act(Action::Submit { node, command }).unwrap();
     cluster.run_until(Instant(560_000));
     let why = Why::of(&cluster, Question::Entry(node, Index(2)));
-    assert_eq!(why.numbers[0], texts::held_by(node_name(node), "B", 1, 3));
+    assert_eq!(why.numbers[0], texts::held_by(node_name(node), "B", 1, Some(3)));
 }
 
 #[test]
@@ -167,7 +167,7 @@ fn explanation_of_a_missing_leader_shows_the_votes_so_far() {
     let why = Why::of(&cluster, Question::Leader(NodeId(1)));
     assert!(
         why.numbers
-            .contains(&texts::votes_so_far(node_name(NodeId(5)), 1, 0, 3)),
+            .contains(&texts::votes_so_far(node_name(NodeId(5)), 1, 0, Some(3))),
         "{:?}",
         why.numbers
     );
@@ -296,7 +296,7 @@ fn client_answer_explanation_shows_commit_or_missing_majority() {
     cluster.act(Action::Submit { node, command }).unwrap();
     cluster.run_until(Instant(850_000));
     let why = Why::of(&cluster, Question::Answer(id(&cluster)));
-    assert_eq!(why.numbers[0], texts::held_by(node_name(node), "B", 1, 3));
+    assert_eq!(why.numbers[0], texts::held_by(node_name(node), "B", 1, Some(3)));
 }
 
 #[test]

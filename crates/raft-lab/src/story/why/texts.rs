@@ -25,6 +25,13 @@ pub const COMMIT_INDEX_IS_VOLATILE: Text = Text::new(
     "Ein Knoten speichert seinen Commit-Index nicht auf der Platte. Nach einem Neustart beginnt er bei seinem Snapshot oder bei 0 und erfährt vom Leader, was committet ist.",
 );
 
+pub(super) fn by_the_paper(rule: &str) -> String {
+    say!(
+        "By the paper’s rules: {rule}",
+        "Nach den Regeln des Papers: {rule}"
+    )
+}
+
 pub fn no_leader_commits(followed: Option<StaleLeader>) -> String {
     let nobody = nobody_leads(followed);
     say!(
@@ -33,15 +40,18 @@ pub fn no_leader_commits(followed: Option<StaleLeader>) -> String {
     )
 }
 
-pub fn held_by(leader: Letter, holders: &str, count: usize, needed: usize) -> String {
+pub fn held_by(leader: Letter, holders: &str, count: usize, needed: Option<usize>) -> String {
+    let needed = needed.map_or_else(String::new, |needed| {
+        say!(" Needed: {needed}.", " Nötig: {needed}.")
+    });
     let holders = if holders.is_empty() {
         String::new()
     } else {
         format!(" ({holders})")
     };
     say!(
-        "Disks that store it, as far as {leader} knows: {count}{holders}. Needed: {needed}.",
-        "Platten, die ihn speichern, soweit {leader} weiß: {count}{holders}. Nötig: {needed}."
+        "Disks that store it, as far as {leader} knows: {count}{holders}.{needed}",
+        "Platten, die ihn speichern, soweit {leader} weiß: {count}{holders}.{needed}"
     )
 }
 
@@ -53,10 +63,13 @@ pub fn of_older_term(term: u64, leads: u64) -> String {
     )
 }
 
-pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: usize) -> String {
+pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: Option<usize>) -> String {
+    let needed = needed.map_or_else(String::new, |needed| {
+        say!(", {needed} needed", ", nötig sind {needed}")
+    });
     say!(
-        "{node} asks for votes: {yes} yes, {no} no, {needed} needed.",
-        "{node} bittet um Stimmen: {yes} Ja, {no} Nein, nötig sind {needed}."
+        "{node} asks for votes: {yes} yes, {no} no{needed}.",
+        "{node} bittet um Stimmen: {yes} Ja, {no} Nein{needed}."
     )
 }
 

@@ -26,8 +26,8 @@ pub(super) fn overwrites_committed(follower: NodeId) -> String {
 }
 pub(super) fn was_committed(index: Index) -> String {
     say!(
-        "Raft's rules would have kept entry {index}",
-        "Mit Rafts Regeln wäre Eintrag {index} geblieben"
+        "A leader had committed entry {index}",
+        "Ein Leader hatte Eintrag {index} committet"
     )
 }
 pub(super) fn agree_up_to(agreed: Index, follower: NodeId) -> String {

@@ -126,6 +126,7 @@ pub(super) fn of_older_term(entry: Term, leader: Term) -> String {
     )
 }
 pub(super) const STUCK: Text = Text::new("is stuck", "hängt fest");
+pub(super) const NOT_COMMITTED: Text = Text::new("is not committed", "ist nicht committet");
 pub(super) fn too_few_can_store(reach: &[NodeId], needed: u32) -> String {
     let (who, needed) = (names(reach), are_needed(needed));
     let can = plural(reach.len(), CAN_SINGULAR, CAN_PLURAL);
@@ -173,7 +174,7 @@ pub(super) fn held_by(holders: &[NodeId]) -> String {
     }
 }
 pub(super) const COMMITTED: Text = Text::new("is committed", "ist committet");
-/// `stored` can be smaller than a majority if a Raft rule is disabled.
+/// `stored` can be smaller than a majority if the journal begins late, or the members change.
 pub(super) fn stored_by(stored: &[NodeId], needed: u32) -> String {
     let who = names(stored);
     match stored {
@@ -186,6 +187,17 @@ pub(super) fn stored_by(stored: &[NodeId], needed: u32) -> String {
         _ => say!(
             "A majority stores it: {who} confirmed first",
             "Eine Mehrheit speichert es: {who} bestätigten zuerst"
+        ),
+    }
+}
+/// Under other rules, the leader's count may be wrong.
+pub(super) fn counted(stored: &[NodeId]) -> String {
+    let who = names(stored);
+    match stored {
+        [] => String::new(),
+        _ => say!(
+            "The leader counts it as stored on {who}",
+            "Der Leader zählt es bei {who} als gespeichert"
         ),
     }
 }

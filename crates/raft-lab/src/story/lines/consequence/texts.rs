@@ -59,30 +59,21 @@ pub(super) fn can_vote(a: NodeId, b: NodeId) -> String {
         "{a} und {b} können wieder füreinander stimmen"
     )
 }
-pub(super) fn leaders_meet(leaders: &[NodeId]) -> String {
+pub(super) fn leaders_meet(leaders: &[NodeId], deviates: bool) -> String {
     let who = names(leaders);
+    let then = Text::new(", and the newest term wins", ", und der neueste Term gewinnt");
+    let then = if deviates { "" } else { then.now() };
     say!(
-        "The leaders {who} hear each other again, and the newest term wins",
-        "Die Leader {who} hören einander wieder, und der neueste Term gewinnt"
+        "The leaders {who} hear each other again{then}",
+        "Die Leader {who} hören einander wieder{then}"
     )
 }
-pub(super) fn no_leader(needed: u32) -> String {
-    let votes = number(needed);
-    match needed {
-        1 => say!("There is no leader", "Es gibt keinen Leader"),
-        _ => say!(
+pub(super) fn no_leader(needed: Option<u32>) -> String {
+    match needed.filter(|needed| *needed > 1).map(number) {
+        None => say!("There is no leader", "Es gibt keinen Leader"),
+        Some(votes) => say!(
             "There is no leader, and it takes {votes} votes to elect one",
             "Es gibt keinen Leader, und eine Wahl braucht {votes} Stimmen"
         ),
-    }
-}
-pub(super) fn reaches_majority(leader: NodeId, has_majority: bool) -> String {
-    let leader = node_name(leader);
-    match has_majority {
-        true => say!(
-            "{leader} still reaches a majority",
-            "{leader} erreicht noch eine Mehrheit"
-        ),
-        false => say!("{leader} reaches no majority", "{leader} erreicht keine Mehrheit"),
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn starts_election(nodes: usize) -> &'static str {
         Text::new("start an election", "starten eine Wahl"),
     )
 }
-pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason) -> String {
+pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason, deviates: bool) -> String {
     let [one, more] = match why {
         RoleReason::Asked => [
             Text::new(
@@ -33,6 +33,11 @@ pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason) -> String {
                 "{leader} übergibt ihm die Führung"
             );
         }
+        // Under other rules, it can run out although a leader is heard.
+        _ if deviates => [
+            Text::new("Its election timer ran out", "Sein Wahl-Timer lief ab"),
+            Text::new("Their election timers ran out", "Ihre Wahl-Timer liefen ab"),
+        ],
         _ => [
             Text::new(
                 "It did not hear from a leader before its election timer ran out",
@@ -63,7 +68,7 @@ pub(super) fn pre_vote_reason(leader: NodeId, why: RoleReason) -> String {
             "It hears nothing from {leader}. This pre-vote raises no term",
             "Er hört nichts von {leader}. Diese Vorabstimmung erhöht keinen Term"
         ),
-        _ => election_reason(&[NodeId(1)], why),
+        _ => election_reason(&[NodeId(1)], why, false),
     }
 }
 pub(super) const IS_REFUSED: Text = Text::new("is refused", "wird abgelehnt");
@@ -182,24 +187,22 @@ pub(super) fn in_term(term: Term) -> String {
     say!("in term {term}", "in Term {term}")
 }
 pub(super) fn split_votes(votes: &[(NodeId, usize)], needed: u32) -> String {
-    let needed = votes_needed(needed);
+    format!("{}; {}", votes_got(votes), votes_needed(needed))
+}
+pub(super) fn votes_got(votes: &[(NodeId, usize)]) -> String {
     let same = votes
         .iter()
         .all(|(_, count)| Some(count) == votes.first().map(|(_, count)| count));
     if let ([(_, count), ..], true) = (votes, same) {
         let nodes: Vec<_> = votes.iter().map(|(node, _)| *node).collect();
         let (who, count) = (names(&nodes), votes_of(*count));
-        return say!(
-            "{who} got {count} each; {needed}",
-            "{who} bekamen je {count}; {needed}"
-        );
+        return say!("{who} got {count} each", "{who} bekamen je {count}");
     }
     let each = |(node, count): &(NodeId, usize)| {
         let (node, count) = (node_name(*node), votes_of(*count));
         say!("{node} got {count}", "{node} bekam {count}")
     };
-    let each = and(language(), &votes.iter().map(each).collect::<Vec<_>>());
-    say!("{each}; {needed}", "{each}; {needed}")
+    and(language(), &votes.iter().map(each).collect::<Vec<_>>())
 }
 pub(super) fn does_not_win(nodes: usize) -> &'static str {
     plural(
@@ -217,11 +220,16 @@ pub(super) fn lacks_pre_votes(nodes: usize) -> &'static str {
 }
 
 pub(super) const GIVES_UP: Text = Text::new("gives up its election", "bricht seine Wahl ab");
-pub(super) fn hears_leader(leader: NodeId) -> String {
+pub(super) fn hears_leader(leader: NodeId, deviates: bool) -> String {
     let leader = node_name(leader);
+    let then = Text::new(
+        ". A pre-vote raises no term, so nobody was disturbed",
+        ". Eine Vorabstimmung erhöht keinen Term, also wurde niemand gestört",
+    );
+    let then = if deviates { "" } else { then.now() };
     say!(
-        "It has heard from {leader}. A pre-vote raises no term, so nobody was disturbed",
-        "Er hat von {leader} gehört. Eine Vorabstimmung erhöht keinen Term, also wurde niemand gestört"
+        "It has heard from {leader}{then}",
+        "Er hat von {leader} gehört{then}"
     )
 }
 pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusal) -> String {
@@ -229,7 +237,8 @@ pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusa
     let verb = |one, more| plural(voters.len(), one, more);
     let refused = verb(Text::new("refused", "lehnte"), Text::new("refused", "lehnten"));
     match why {
-        VoteRefusal::LogBehind { .. } => say!(
+        // With a switch off, a voter can refuse a log that is not behind.
+        VoteRefusal::LogBehind { theirs, ours } if theirs < ours => say!(
             "{who} refused {candidate}, whose log is behind",
             "{who} {refused} {candidate} ab, dessen Log zurückliegt"
         ),

@@ -227,7 +227,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         },
     ),
     (
-        "{} yes and {} no so far; it needs at least {} yes",
+        "{} yes and {} no so far; a majority takes at least {}",
         |context, args| {
             let Event::VoteCounted { from, .. } = event(context)? else {
                 return None;
