@@ -4,7 +4,7 @@ pub mod invitations;
 pub mod script;
 mod signs;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod texts;
 
 use crate::EVENTS_PER_FRAME_MAX;

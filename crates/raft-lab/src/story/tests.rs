@@ -1,5 +1,6 @@
 //! Tests of what the captions and rows tell about a fault, from its cost to the recovery.
 
+mod deviations;
 pub(crate) mod judge;
 
 use super::caption::Caption;

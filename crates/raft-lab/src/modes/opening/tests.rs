@@ -8,6 +8,7 @@ mod pace;
 mod place;
 mod reader;
 mod script;
+pub(crate) mod visit;
 mod whole_visits;
 
 use crate::Lab;

@@ -3,10 +3,11 @@
 //! The judge reads what the visitor reads. Each clause must match a pattern in `claims`, so no claim can be left out.
 
 mod claims;
+mod deviations;
 pub(crate) mod facts;
+pub(crate) mod tally;
 
 use crate::story::caption::Caption;
-use claims::CLAIMS;
 use facts::Facts;
 use raft_sim::{Cluster, NodeId};
 use regex_lite::Regex;
@@ -46,6 +47,8 @@ pub(crate) struct Clause {
     pub(crate) kind: Option<Kind>,
     pub(crate) words: Words,
     pub(crate) is_true: bool,
+    /// True if it follows only from the paper's rules, and the cluster has others.
+    is_unfounded: bool,
 }
 
 /// A clause's words, those of the caption's main sentence, and the cluster.
@@ -101,8 +104,9 @@ pub(crate) fn clauses(caption: &Caption, cluster: &Cluster) -> Vec<Clause> {
     // A clause without a command is about the caption's first.
     let words = parsed.iter().filter_map(|(_, found)| found.as_ref());
     title.commands = words.flat_map(|(_, words)| words.commands.clone()).collect();
-    let judge = |(text, found): (&str, Option<(usize, Words)>)| {
-        let (claim, words) = found.map_or((None, Words::default()), |(at, words)| (Some(CLAIMS[at]), words));
+    let judge = |(text, found): (&str, Option<(Claim, Words)>)| {
+        let (claim, words) = found.map_or((None, Words::default()), |(claim, words)| (Some(claim), words));
+        let claim = deviations::violation(text, cluster).or(claim);
         let case = Case {
             words: &words,
             title: &title,
@@ -112,34 +116,39 @@ pub(crate) fn clauses(caption: &Caption, cluster: &Cluster) -> Vec<Clause> {
             text: text.to_owned(),
             kind: claim.map(|(kind, ..)| kind),
             is_true: claim.is_some_and(|(.., holds)| holds(&case)),
+            is_unfounded: case.facts.deviates() && deviations::assumes_the_paper(text),
             words,
         }
     };
     parsed.into_iter().map(judge).collect()
 }
 
-/// Returns a finding for each clause that is false or unknown.
+/// Returns a finding for each clause that is false, unfounded or unknown.
 pub(crate) fn findings(caption: &Caption, cluster: &Cluster) -> Vec<String> {
     let wrong = clauses(caption, cluster)
         .into_iter()
-        .filter(|clause| !clause.is_true);
+        .filter(|clause| !clause.is_true || clause.is_unfounded);
     let finding = |clause: Clause| match clause.kind {
+        Some(_) if clause.is_true => format!("unfounded claim: {} [{}]", clause.text, caption.says),
         Some(_) => format!("false claim: {} [{}]", clause.text, caption.says),
         None => format!("unknown claim: {} [{}]", clause.text, caption.says),
     };
     wrong.map(finding).collect()
 }
 
-/// Returns the position of the first pattern that matches, and the values in its gaps.
-fn parse(clause: &str) -> Option<(usize, Words)> {
-    static PATTERNS: LazyLock<Vec<Regex>> =
-        LazyLock::new(|| CLAIMS.iter().map(|(_, pattern, _)| compile(pattern)).collect());
+/// Returns the first claim whose pattern matches, and the values in its gaps.
+fn parse(clause: &str) -> Option<(Claim, Words)> {
+    static PATTERNS: LazyLock<Vec<(Claim, Regex)>> = LazyLock::new(|| {
+        let all = claims::CLAIMS.iter().chain(deviations::CLAIMS);
+        all.map(|claim| (*claim, compile(claim.1))).collect()
+    });
     thread_local! {
-        static KNOWN: RefCell<HashMap<String, Option<(usize, Words)>>> = RefCell::default();
+        static KNOWN: RefCell<HashMap<String, Option<(Claim, Words)>>> = RefCell::default();
     }
     let find = || {
-        let mut patterns = PATTERNS.iter().enumerate();
-        let (at, captures) = patterns.find_map(|(at, pattern)| Some((at, pattern.captures(clause)?)))?;
+        let mut patterns = PATTERNS.iter();
+        let (claim, captures) =
+            patterns.find_map(|(claim, pattern)| Some((*claim, pattern.captures(clause)?)))?;
         let mut words = Words::default();
         for gap in captures.iter().skip(1).flatten().map(|gap| gap.as_str()) {
             let word = NUMBERS
@@ -159,7 +168,7 @@ fn parse(clause: &str) -> Option<(usize, Words)> {
                 );
             }
         }
-        Some((at, words))
+        Some((claim, words))
     };
     KNOWN.with_borrow_mut(|known| known.entry(clause.to_owned()).or_insert_with(find).clone())
 }

@@ -40,7 +40,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "(You|This page has) restarted NS|N is restarted|NS restart", |c| c.all(0, |node| c.facts.runs(node))),
     (Plain, "You cut the link between N and N", |c| c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "The link between N and N is cut", |c| c.facts.is_cut(c.node(0), c.node(1))),
-    (Plain, "You healed the link between N and N", |c| !c.facts.is_cut(c.node(0), c.node(1))),
+    (Plain, "You healed the link between N and N|The link between N and N is healed", |c| !c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "You cut # links|# links are cut|This page has cut a link", |c| c.facts.has_cuts()),
     (Plain, "You healed # links|# links are healed", RULE),
     (Plain, "(You|This page has) split the network|The network is split", |c| c.facts.has_cuts()),
@@ -58,7 +58,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "Nothing changes, because N is not running", |c| !c.facts.runs(c.node(0))),
     (Effect, "N no longer hears N", |c| !c.facts.can_talk(c.node(0), c.node(1)) && c.facts.leads(c.node(1))),
     (Effect, "N still reaches a majority", |c| c.facts.leads(c.node(0)) && c.facts.has_majority(c.node(0))),
-    (Effect, "N reaches no majority", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
+    (Effect, "N reaches no majority", |c| (c.facts.leads(c.node(0)) || c.subjects().contains(&c.node(0))) && !c.facts.has_majority(c.node(0))),
     (Effect, "N reaches N again", |c| c.facts.leads(c.node(0)) && c.facts.can_talk(c.node(0), c.node(1))),
     (Effect, "N reaches every running node again", |c| c.facts.leads(c.node(0)) && !c.facts.has_cuts()),
     (Effect, "The leaders NS hear each other again, and the newest term wins", |c| c.words.nodes[0] == c.facts.leaders() && !c.facts.has_cuts()),
@@ -85,17 +85,20 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "NS are still leaders of older terms", |c| c.all(0, |node| c.facts.leads(node) && Some(node) != c.facts.0.leader())),
     (Plain, "NS voted for it", |c| c.subject(|node| c.all(0, |voter| c.facts.has_voted(voter, node)))),
     (Plain, "NS voted for N", |c| c.all(0, |voter| c.facts.has_voted(voter, c.node(1)))),
-    (Plain, "NS (was also a candidate|were also candidates)", |c| c.all(0, |node| timed_out(c, node))),
+    (Plain, "NS (was also a candidate|were also candidates)", |c| c.all(0, |node| timed_out(c, node) || was_asked(c, node))),
     (Plain, "NS refused N, whose log is behind", |c| c.all(0, |voter| c.facts.has_refused(voter, c.node(1)))),
     (Plain, "NS (has|have) voted for N", |c| c.all(0, |voter| voter == c.node(1) || c.facts.has_voted(voter, c.node(1)))),
     (Plain, "N has voted for itself", |c| timed_out(c, c.node(0))),
     (Plain, "N refused as the leader|NS refused, having just heard from leader N|NS cannot vote yet", refused_a_subject),
-    (Plain, "NS (was|were) already in term #", |c| c.all(0, |node| c.facts.term(node) >= c.number(0))),
+    (Plain, "NS (was|were) already in term #", |c| c.all(0, |node| has_reached(c, node, c.number(0)))),
     (Effect, "NS keeps? asking for votes", |c| c.all(0, |node| c.facts.runs(node) && !c.facts.leads(node) && timed_out(c, node))),
     (Effect, "NS (does|do) not get enough pre-votes", |c| c.all(0, |node| timed_out(c, node) && !c.facts.leads(node))),
-    (Effect, "NS (does|do) not get enough votes in term #", |c| c.all(0, |node| !c.facts.has_won(node, c.number(0)))),
-    (Effect, "Split vote in term #", |c| c.facts.nodes(|node| c.facts.has_won(node, c.number(0))).is_empty()),
-    (Plain, "NS got # votes? each|N got # votes?((, | and )N got # votes?)+", |c| c.words.numbers.iter().all(|votes| *votes < c.facts.majority())),
+    (Effect, "NS (does|do) not get enough votes in term #", |c| c.all(0, |node| !has_won_election(c, node))),
+    (Effect, "Split vote in term #", |c| c.facts.nodes(|node| has_won_election(c, node)).is_empty()),
+    (Plain, "NS got # votes? each|N got # votes?((, | and )N got # votes?)+", |c| {
+        let mut got = c.words.numbers.iter().enumerate();
+        got.all(|(gap, votes)| (*votes < c.facts.majority() || c.facts.deviates()) && c.all(gap, |node| has_counted(c, node, *votes)))
+    }),
     (Plain, "# votes are needed|# are needed|needed: #", |c| c.number(0) == c.facts.majority()),
     (Plain, "Their timers ran out too close together", RULE),
     (Effect, "Only NS can (vote|store it)", |c| c.words.nodes[0].iter().any(|node| c.facts.reach(*node) == c.words.nodes[0])),
@@ -158,7 +161,8 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "N copies CMD to the others", |c| c.facts.leads(c.node(0)) && c.facts.has(c.node(0), c.command())),
     (Plain, "It is committed once N knows that # of the # store it", counts_majority),
     (Plain, "Enough disks store it, but it is from term #: an entry of term #, such as .*", |c| c.number(0) < c.number(1)),
-    (Effect, "CMD is committed|CMD is applied only once|The client has its answer to CMD", |c| c.facts.is_committed(c.command())),
+    (Effect, "CMD is committed|CMD is applied only once", |c| c.facts.is_committed(c.command())),
+    (Effect, "The client has its answer to CMD", |c| c.facts.is_committed(c.command()) || c.facts.deviates() && !is_open(c, c.command())),
     (Plain, "A majority stores it: NS confirmed first", |c| c.words.nodes[0].len() as u64 >= c.facts.majority() && c.all(0, |node| c.facts.has(node, c.command()))),
     (Plain, "Entry # of term # commits everything before it|That is why a new leader adds an empty .start. entry", RULE),
     (Plain, "Entry # has the serial number of entry #, so N answers with the saved result", |c| c.facts.copies(c.node(0), c.command()).len() > 1),
@@ -172,7 +176,10 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "NS (has it in its log|have it in their logs)", |c| c.all(0, |node| c.facts.has(node, c.command()))),
     (Plain, "Only NS (has it|have it, and none of them is running)", |c| c.facts.nodes(|node| c.facts.has(node, c.command()) && c.facts.runs(node)).is_empty()),
     (Plain, "No node has it in its log", |c| c.facts.nodes(|node| c.facts.has(node, c.command())).is_empty()),
-    (Effect, "CMD(, CMD)?( and CMD)? (is|are) lost|# commands are lost|Nobody was promised CMD: it was never committed", |c| !c.facts.is_committed(c.command())),
+    (Effect, "CMD(, CMD)?( and CMD)? (is|are) lost|# commands are lost|Nobody was promised CMD: it was never committed", |c| {
+        // Under other rules, any copy can still be committed.
+        !c.facts.is_committed(c.command()) && (!c.facts.deviates() || c.facts.nodes(|node| c.facts.has(node, c.command())).is_empty())
+    }),
     (Plain, "(It was|They were) never committed, so the client was promised nothing", |c| !c.facts.is_committed(c.command())),
     (Effect, "The second client gives up on CMD|It got no confirmation", |c| !is_open(c, c.command())),
 
@@ -196,6 +203,29 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "The client's retry was", |c| c.facts.is_committed(c.command()) || c.facts.has_snapshot()),
     (Plain, "They agreed up to entry #, so N replaced the rest", |c| truncated_from(c, c.number(0) + 1)),
     (Plain, "They differed from the first entry on, so N replaced its whole log", |c| truncated_from(c, 1)),
+
+    // What only stored runs, and those of a search, have.
+    (Plain, "Message # from N to N is (delayed by .*|dropped|duplicated|delivered.*)|It was in flight from N to N", |c| c.facts.has_acted(|action| {
+        matches!(action, Action::DelayMessage { name, .. } | Action::DropMessage { name } | Action::DuplicateMessage { name } | Action::DeliverMessage { name }
+            if [name.from.node(), name.to.node()] == [Some(c.node(0)), Some(c.node(1))])
+    })),
+    (Plain, "N is asked to start an election", |c| c.facts.has_acted(|action| matches!(action, Action::TimeOut { node } if *node == c.node(0)))),
+    (Plain, "# messages are dropped", |c| c.facts.has_acted(|action| matches!(action, Action::DropMessage { .. }))),
+    (Plain, "It was told not to wait for its election timer", |c| c.subject(|node| was_asked(c, node))),
+    (Plain, "They were told not to wait for their election timers", |c| c.subjects().iter().all(|node| was_asked(c, *node))),
+    (Plain, "The link from N to N is cut|N cannot reach N", |c| c.facts.is_cut(c.node(0), c.node(1))),
+    (Plain, "The link from N to N is set to .*", |c| c.facts.has_acted(|action| matches!(action, Action::SetLink { .. }))),
+    (Plain, "N's disk gets new settings|The conditions change|# disks get new settings", |c| c.facts.has_acted(|action| matches!(action, Action::SetDisk { .. }))),
+    (Plain, "N's clock runs at .* speed", |c| c.facts.has_acted(|action| matches!(action, Action::SetClock { .. }))),
+    (Effect, "The client asks N for [a-z]+", |c| c.facts.is_waiting()),
+    (Plain, "N cannot reach a majority, so it does not know whether it is still leader", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
+    (Effect, "N halts", |c| c.facts.0.node(c.node(0)).unwrap().status.halted.is_some()),
+    (Plain, "A heartbeat says that entry # is stored here, but the log ends with entry #: data may be lost", |c| c.subject(|node| c.facts.last(node).index.0 == c.number(1))),
+    (Plain, "Leader N is not in this node's member list: .*", |c| c.subject(|node| !c.facts.members(node).is_member(c.node(0)))),
+    (Effect, "The members (are changing|have changed)", |c| c.facts.records().any(|record| matches!(record.what, EventKind::Node(Event::MembershipAppended { .. })))),
+    (Plain, "NS gets? a vote", |c| c.all(0, |node| !c.facts.nodes(|other| c.facts.members(other).is_voter(node)).is_empty())),
+    (Plain, "NS leaves? the cluster|N is removed, but asks for votes", |c| c.all(0, |node| !c.facts.nodes(|other| !c.facts.members(other).is_member(node)).is_empty())),
+    (Plain, "It does not know that, and gets no more heartbeats", |c| c.subject(|node| c.facts.members(node).is_member(node))),
 
     // Settings.
     (Plain, "(Pre-vote|Check-quorum) is now (on|off)(, and check-quorum off)?", |c| c.facts.has_acted(|action| matches!(action, Action::Configure { .. }))),
@@ -241,8 +271,33 @@ fn has_changed_role(c: &Case, node: NodeId, is_reason: fn(&RoleReason) -> bool) 
     (c.facts.events(node)).any(|event| matches!(event, Event::RoleChanged { why, .. } if is_reason(why)))
 }
 
-fn timed_out(c: &Case, node: NodeId) -> bool {
+pub(super) fn timed_out(c: &Case, node: NodeId) -> bool {
     has_changed_role(c, node, |why| matches!(why, RoleReason::ElectionTimeout { .. }))
+}
+
+/// With a switch off, a term can have several elections, and the clause is about the latest.
+fn has_won_election(c: &Case, node: NodeId) -> bool {
+    c.facts.has_won(node, c.number(0))
+        && (c.facts.0.settings().rules.campaign_begins_a_term || c.facts.leads(node))
+}
+
+fn has_counted(c: &Case, node: NodeId, votes: u64) -> bool {
+    let mut events = c.facts.events(node);
+    votes == 1
+        || events.any(
+            |event| matches!(event, Event::VoteCounted { pre: false, yes, .. } if u64::from(*yes) == votes),
+        )
+}
+
+/// With a rewritten rule, a term can fall again.
+fn has_reached(c: &Case, node: NodeId, term: u64) -> bool {
+    let mut events = c.facts.events(node);
+    c.facts.term(node) >= term
+        || events.any(|event| matches!(event, Event::TermRaised { to, .. } if to.0 >= term))
+}
+
+fn was_asked(c: &Case, node: NodeId) -> bool {
+    has_changed_role(c, node, |why| *why == RoleReason::Asked)
 }
 
 fn lost_quorum(c: &Case, node: NodeId) -> bool {
@@ -269,7 +324,7 @@ fn truncated_from(c: &Case, index: u64) -> bool {
         .any(|event| matches!(event, Event::Truncated { first, .. } if first.index.0 == index))
 }
 
-fn is_open(c: &Case, command: &str) -> bool {
+pub(super) fn is_open(c: &Case, command: &str) -> bool {
     let typed = command.replace(['=', '+'], " ");
     (c.facts.0.submissions()).any(|one| !one.state.is_settled() && one.command.to_string().ends_with(&typed))
 }

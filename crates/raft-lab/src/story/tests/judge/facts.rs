@@ -1,6 +1,7 @@
 //! What the judge asks about a cluster. It shares no code with the story.
 
 use crate::story::entry::short_content;
+use raft_sim::raft::Configuration;
 use raft_sim::{
     Action, Cluster, EntryView, Event, EventKind, Index, LogId, NodeId, Observed, Record, Role, Running,
 };
@@ -11,6 +12,11 @@ pub(crate) struct Facts<'a>(pub(crate) &'a Cluster);
 impl<'a> Facts<'a> {
     pub(crate) fn nodes(self, holds: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
         self.0.node_ids().filter(|node| holds(*node)).collect()
+    }
+
+    /// Returns `true` if a switch is off, or a rule is or was rewritten.
+    pub(crate) fn deviates(self) -> bool {
+        self.0.is_edited() || raft_sim::mutants::off_in(self.0.settings()).next().is_some()
     }
 
     pub(crate) fn runs(self, node: NodeId) -> bool {
@@ -39,6 +45,10 @@ impl<'a> Facts<'a> {
 
     pub(crate) fn last(self, node: NodeId) -> LogId {
         self.0.node(node).unwrap().status.last
+    }
+
+    pub(crate) fn members(self, node: NodeId) -> Configuration {
+        self.0.node(node).unwrap().status.configuration
     }
 
     pub(crate) fn is_cut(self, a: NodeId, b: NodeId) -> bool {

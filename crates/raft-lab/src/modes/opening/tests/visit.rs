@@ -1,0 +1,119 @@
+//! A visitor who makes the gestures that a seed chooses.
+
+use super::audience::Audience;
+use super::*;
+use crate::actions::client;
+use crate::command::Command;
+use crate::conditions::default_run;
+use crate::story::tests::judge::facts::Facts;
+use raft_sim::Settings;
+use raft_sim::raft::random::mix;
+
+const GESTURES_PER_VISIT: usize = 5;
+
+pub(crate) struct Visit {
+    pub(crate) lab: Lab,
+    audience: Audience,
+    seed: u64,
+    draws: u64,
+}
+
+impl Visit {
+    pub(crate) fn new(seed: u64, prints: bool) -> Self {
+        Self {
+            lab: first_visit(Speed::AUTO),
+            audience: Audience::new(prints),
+            seed,
+            draws: 0,
+        }
+    }
+
+    pub(crate) fn below(&mut self, limit: u64) -> u64 {
+        self.draws += 1;
+        mix(self.seed, self.draws) % limit
+    }
+
+    fn node(&mut self) -> NodeId {
+        NodeId(1 + u32::try_from(self.below(self.lab.cluster().nodes().into())).unwrap())
+    }
+
+    fn watch(&mut self, frames: u64) {
+        for _ in 0..frames {
+            self.audience.frame(&mut self.lab);
+        }
+    }
+
+    /// Two visits in five stay in the opening. The others choose a size, or come with an address.
+    pub(super) fn arrive(&mut self) {
+        let (nodes, seed) = (3 + u32::try_from(self.below(5)).unwrap(), self.below(1 << 32));
+        let settings = match self.below(5) {
+            0 | 1 => return,
+            2 => Settings::plain().for_traffic(),
+            _ => default_run::settings(),
+        };
+        self.lab = Lab::new(Settings { nodes, ..settings }, seed, Speed::AUTO).unwrap();
+        client::set_writing(&mut self.lab, true);
+    }
+
+    fn gesture(&mut self) {
+        let (node, other, choice) = (self.node(), self.node(), self.below(12));
+        let side: Vec<_> = (0..=self.below(3)).map(|_| self.node()).collect();
+        let (lab, before) = (&mut self.lab, self.audience.actions);
+        let facts = Facts(lab.cluster());
+        let (leader, stopped) = (lab.cluster().leader(), facts.nodes(|node| !facts.runs(node)));
+        match choice {
+            0..=4 if facts.has_cuts() => lab.act_all([Action::MendAll]),
+            0..=4 if !stopped.is_empty() => lab.act_all([Action::Restart { node: stopped[0] }]),
+            0 => lab.act_all(leader.map(|node| Action::Stop { node })),
+            1 | 2 | 5 => _ = Command::SplitNetwork.run(lab),
+            3 | 6 => lab.partition(&Vec::from_iter(leader), None),
+            7 => lab.partition(&facts.nodes(|node| side.contains(&node)), None),
+            8 if stopped.contains(&node) => lab.act_all([Action::Restart { node }]),
+            8 => lab.act_all([Action::Stop { node }]),
+            _ if node != other => lab.toggle_link(node.min(other), node.max(other)),
+            _ => {}
+        }
+        if lab.run().actions().len() > before {
+            self.audience.note_gesture(lab);
+        }
+    }
+
+    /// Sends a write of its own to the leader, or else to any node.
+    fn write(&mut self, value: usize) {
+        let node = self.node();
+        let node = self.lab.cluster().leader().unwrap_or(node);
+        let command = format!("set w {value}");
+        self.lab.act(Action::Submit { node, command });
+        self.audience.note_action(&self.lab);
+    }
+
+    /// Plays the visit, and returns what the audience has found. If it `writes`, a write precedes each gesture.
+    pub(crate) fn play(mut self, writes: bool) -> Vec<String> {
+        let frames = self.below(450);
+        self.watch(frames);
+        if self.below(3) == 0 {
+            self.lab.act(Action::StopWriting);
+            self.audience.note_action(&self.lab);
+            self.watch(20);
+        }
+        for number in 1..=GESTURES_PER_VISIT {
+            if writes {
+                self.write(number);
+                let frames = self.below(60);
+                self.watch(frames);
+            }
+            self.gesture();
+            let frames = match self.below(3) {
+                0 => 5 + self.below(80),
+                _ => 80 + self.below(220),
+            };
+            self.watch(frames);
+        }
+        self.audience.findings
+    }
+}
+
+/// Returns the number in an environment variable.
+pub(crate) fn number_in(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok().map(|number| number.parse().unwrap())
+}
