@@ -130,16 +130,16 @@ impl<T> AppendList<T> {
     /// Items from `position` on, oldest first.
     pub(crate) fn iter_from(&self, position: u64) -> impl DoubleEndedIterator<Item = &T> {
         let skipped = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
-        let whole = (skipped / ITEMS_PER_CHUNK).min(self.full_chunk_count());
-        let mut first = Some(skipped - whole * ITEMS_PER_CHUNK);
-        let mut parts = (whole..self.full_chunk_count())
-            .filter_map(|number| self.chunk(number))
-            .map(|chunk| chunk.as_slice())
-            .collect::<Vec<_>>();
-        parts.push(&self.tail);
-        parts.into_iter().flat_map(move |part| {
-            let skip = first.take().unwrap_or(0).min(part.len());
-            part[skip..].iter()
+        let full = self.full_chunk_count();
+        let whole = (skipped / ITEMS_PER_CHUNK).min(full);
+        (whole..=full).flat_map(move |number| {
+            let part = if number < full {
+                self.chunk(number).map(AsRef::as_ref)
+            } else {
+                None
+            };
+            let part: &Vec<T> = part.unwrap_or(&self.tail);
+            &part[skipped.saturating_sub(number * ITEMS_PER_CHUNK).min(part.len())..]
         })
     }
 

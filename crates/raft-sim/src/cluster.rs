@@ -105,6 +105,8 @@ pub struct Cluster {
     transfers: u64,
     journal: Journal,
     checker: InvariantChecker,
+    /// `false` if the checker is told nothing.
+    is_checked: bool,
     violations: Vec<(EventId, Violation)>,
     /// Pending recovery deadlines, keyed by the event of the action that set them.
     recovery_checks: SortedMap<EventId, invariant_checks::liveness::RecoveryCheck>,
@@ -142,6 +144,7 @@ impl Cluster {
             transfers: 0,
             journal: Journal::new(Journal::KEPT_MAX),
             checker: InvariantChecker::new(settings.nodes, settings.client.sessions),
+            is_checked: true,
             violations: Vec::new(),
             recovery_checks: SortedMap::new(),
             has_accepted_unsafe_change: false,
@@ -163,6 +166,12 @@ impl Cluster {
     #[must_use]
     pub const fn settings(&self) -> &Settings {
         &self.settings
+    }
+
+    /// Stops checking invariants, which saves time. The run and its fingerprint stay the same, but its journal lacks the
+    /// violations, so events get other numbers than in a replay.
+    pub(crate) const fn skip_checks(&mut self) {
+        self.is_checked = false;
     }
 
     /// Starts to collect measurements in the journal.
@@ -451,7 +460,9 @@ impl Cluster {
         let Some(server) = self.servers.get(node.0 as usize - 1) else {
             return;
         };
-        let Some(core) = &server.node else { return };
+        let Some(core) = server.node.as_ref().filter(|_| self.is_checked) else {
+            return;
+        };
         // The core checks itself only if no rule is switched off. The errors that a switched-off rule causes
         // must be found by the invariant checker.
         let Settings {
@@ -480,7 +491,8 @@ impl Cluster {
     }
 
     fn record_violation_with_causes(&mut self, node: Option<NodeId>, violation: Violation, causes: Causes) {
-        if !self.checks(violation.invariant())
+        if !self.is_checked
+            || !self.checks(violation.invariant())
             || self.is_edited() && matches!(violation, Violation::CommittedLost { .. })
         {
             return;

@@ -13,14 +13,20 @@
 //! # Ok::<(), raft_sim::edits::ParseError>(())
 //! ```
 
+mod archive;
 mod explain;
 mod generate;
 mod harm;
 mod script;
 mod search;
 mod shrink;
+mod situation;
+mod switches;
+mod trial;
+mod variant;
 
 pub use explain::{decision_behind, rule_behind};
 pub use harm::{Finding, Harm};
 pub use raft::edits::*;
 pub use search::EditSearch;
+pub use switches::SwitchSearch;

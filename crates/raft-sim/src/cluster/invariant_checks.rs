@@ -30,6 +30,9 @@ pub(super) fn holds(servers: &[Server]) -> impl Fn(NodeId, Index, u64) -> bool {
 impl Cluster {
     /// Runs the checks that are due when a node sends a message.
     pub(super) fn check_sent_message(&mut self, envelope: &Envelope, causes: &Causes) {
+        if !self.is_checked {
+            return;
+        }
         let node = envelope.from;
         let Some(server) = self.servers.get(node.0 as usize - 1) else {
             return;
@@ -55,7 +58,9 @@ impl Cluster {
 
     /// Checks that a majority still stores the committed entries, after this node's disk may have lost some.
     pub(super) fn check_disk_loss(&mut self, node: NodeId, event: EventId) {
-        if let Some(violation) = self.checker.lost(node, holds(&self.servers)) {
+        if self.is_checked
+            && let Some(violation) = self.checker.lost(node, holds(&self.servers))
+        {
             self.record_violation(node, violation, event);
         }
     }
@@ -75,7 +80,7 @@ impl Cluster {
         submission: SubmissionId,
         outcome: &RequestOutcome,
     ) -> Option<Violation> {
-        let tracked = self.client.get_mut(submission)?;
+        let tracked = self.client.get_mut(submission).filter(|_| self.is_checked)?;
         match (outcome, &tracked.ask) {
             (
                 RequestOutcome::Applied {

@@ -1,6 +1,7 @@
 //! Draws the steps of a run while it plays. It knows no edit: it strikes at random, mostly right after an event.
 
-use super::script::{Disturbance, Script, Step, Trial, Trigger};
+use super::script::{Disturbance, Script, Step, Trigger};
+use super::trial::Trial;
 use crate::explore::generate::Rng;
 use crate::{Action, Micros, NodeId, Observed, Role, Running};
 
@@ -18,7 +19,14 @@ const TRIGGERS: [Trigger; 11] = [
     Trigger::Departure,
     Trigger::Departure,
 ];
-const FAULTS: [Fault; 11] = [
+/// What a new leader gets to see.
+const PROGRESS: [Trigger; 4] = [
+    Trigger::Append,
+    Trigger::Append,
+    Trigger::Commit,
+    Trigger::Departure,
+];
+const FAULTS: [Fault; 13] = [
     Fault::Write,
     Fault::Write,
     Fault::Write,
@@ -26,9 +34,11 @@ const FAULTS: [Fault; 11] = [
     Fault::Isolate,
     Fault::Isolate,
     Fault::Stop,
+    Fault::Reboot,
     Fault::Repair,
     Fault::TimeOut,
     Fault::Cut,
+    Fault::Disturb,
     Fault::Disturb,
 ];
 /// The pause between two writes at the end of a run.
@@ -39,17 +49,22 @@ enum Fault {
     Write,
     Isolate,
     Stop,
+    Reboot,
     Repair,
     TimeOut,
     Cut,
     Disturb,
 }
 
-pub(super) fn empty_script(rng: &mut Rng) -> Script {
+pub(super) fn node_count(rng: &mut Rng) -> u32 {
+    pick(rng, &NODE_COUNTS).unwrap_or(3)
+}
+
+pub(super) fn empty_script(rng: &mut Rng, nodes: u32) -> Script {
     let has_leader = !rng.one_in(5);
     Script {
-        nodes: pick(rng, &NODE_COUNTS).unwrap_or(3),
-        sends_singly: rng.one_in(3),
+        nodes,
+        sends_singly: rng.one_in(2),
         seed: rng.up_to(0xffff),
         steps: has_leader
             .then_some(Step::Await(Trigger::Commit))
@@ -58,8 +73,14 @@ pub(super) fn empty_script(rng: &mut Rng) -> Script {
     }
 }
 
-/// Adds up to `faults_max` faults, and then leaves a connected majority with a client that keeps writing.
+/// Adds up to `faults_max` faults, or half as many changes of leader.
 pub(super) fn continue_at_random(trial: &mut Trial, rng: &mut Rng, faults_max: u64) {
+    if rng.one_in(2) {
+        for _ in 0..=rng.up_to(faults_max / 2 - 1) {
+            change_leader(trial, rng);
+        }
+        return;
+    }
     // A run with few kinds of fault reaches states that one with all of them hardly does (Groce and others, 2012).
     let mut faults = FAULTS.to_vec();
     for _ in 0..rng.up_to(3) {
@@ -75,6 +96,10 @@ pub(super) fn continue_at_random(trial: &mut Trial, rng: &mut Rng, faults_max: u
         }
         wait(trial, rng);
     }
+}
+
+/// Leaves a connected majority with a client that keeps writing.
+pub(super) fn end(trial: &mut Trial, rng: &mut Rng) {
     if rng.one_in(2) {
         restart_all(trial);
         let node = victim(trial, rng);
@@ -85,6 +110,50 @@ pub(super) fn continue_at_random(trial: &mut Trial, rng: &mut Rng, faults_max: u
         restart_all(trial);
     }
     trial.perform(Step::Act(Action::KeepWriting { pause: WRITING_PAUSE }));
+}
+
+/// Removes the leader, has another node campaign, and lets it get more or less far. Single faults rarely add up to
+/// several short terms in a row, which is what most flaws of a consensus protocol need (Bano and others, 2021).
+fn change_leader(trial: &mut Trial, rng: &mut Rng) {
+    let old = trial.cluster.leader().filter(|_| !rng.one_in(8));
+    let old = old.unwrap_or_else(|| victim(trial, rng));
+    let away = if rng.one_in(4) {
+        stop(trial, old);
+        vec![old]
+    } else {
+        heal(trial);
+        restart_all(trial);
+        isolate(trial, rng, old)
+    };
+    let others: Vec<_> = trial.cluster.ids().filter(|node| !away.contains(node)).collect();
+    let Some(node) = pick(rng, &others) else { return };
+    trial.perform_all(&[Step::Campaign(node), Step::Await(Trigger::Win)]);
+    if rng.one_in(4) {
+        write(trial, rng);
+    }
+    for _ in 0..rng.up_to(2) {
+        trial.perform(Step::Await(pick(rng, &PROGRESS).unwrap_or(Trigger::Commit)));
+    }
+}
+
+fn stop(trial: &mut Trial, node: NodeId) {
+    heal(trial);
+    restart_all(trial);
+    trial.perform(Step::Act(Action::Stop { node }));
+}
+
+/// Returns the nodes that it has cut off from the rest.
+fn isolate(trial: &mut Trial, rng: &mut Rng, node: NodeId) -> Vec<NodeId> {
+    let other = any_node(trial, rng);
+    let has_company = trial.script.nodes > 3 && other != node && rng.one_in(2);
+    let group: Vec<_> = [node].into_iter().chain(has_company.then_some(other)).collect();
+    trial.perform(Step::Act(Action::Partition {
+        groups: vec![group.clone()],
+    }));
+    if trial.cluster.role(node) == Some(Role::Leader) && rng.one_in(2) {
+        write_to(trial, rng, node);
+    }
+    group
 }
 
 fn wait(trial: &mut Trial, rng: &mut Rng) {
@@ -106,19 +175,13 @@ fn strike(trial: &mut Trial, rng: &mut Rng, fault: Fault) {
                 heal(trial);
                 restart_all(trial);
             }
-            let has_company = trial.script.nodes > 3 && other != node && rng.one_in(2);
-            let group = [node].into_iter().chain(has_company.then_some(other)).collect();
-            trial.perform(Step::Act(Action::Partition { groups: vec![group] }));
-            if trial.cluster.role(node) == Some(Role::Leader) && rng.one_in(2) {
-                write_to(trial, rng, node);
-            }
+            isolate(trial, rng, node);
         }
-        Fault::Stop => {
-            if !rng.one_in(4) {
-                heal(trial);
-                restart_all(trial);
-            }
+        Fault::Stop if rng.one_in(4) => trial.perform(Step::Act(Action::Stop { node })),
+        Fault::Stop => stop(trial, node),
+        Fault::Reboot => {
             trial.perform(Step::Act(Action::Stop { node }));
+            trial.perform(Step::Act(Action::Restart { node }));
         }
         Fault::Repair => {
             heal(trial);
@@ -198,15 +261,7 @@ fn any_node(trial: &Trial, rng: &mut Rng) -> NodeId {
     NodeId(1 + rng.up_to_u32(trial.script.nodes - 1))
 }
 
-fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> Option<T> {
+pub(super) fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> Option<T> {
     let position = rng.up_to((items.len() as u64).checked_sub(1)?);
     items.get(usize::try_from(position).ok()?).copied()
-}
-
-/// Returns the steps of a run up to one of the moments at which an edited rule has decided differently.
-pub(super) fn up_to_departure(trial: &Trial, rng: &mut Rng) -> Option<Script> {
-    let mut script = trial.script.clone();
-    script.steps.truncate(pick(rng, &trial.departing_steps)?);
-    script.steps.push(Step::Await(Trigger::Departure));
-    Some(script)
 }

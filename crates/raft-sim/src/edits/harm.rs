@@ -3,7 +3,7 @@
 use crate::kv::Command;
 use crate::{
     Action, Cluster, EntryText, Event, EventId, EventKind, Index, Instant, LogId, Micros, NodeId, Observed,
-    Record, Recording, Replay, Term, Violation,
+    Record, Recording, Replay, Role, Term,
 };
 use raft::CommitReason;
 
@@ -13,6 +13,7 @@ const STUCK_SHOWN_TIMEOUTS: u64 = 4;
 const STUCK_PROOF_TIMEOUTS: u64 = 200;
 /// Only this much of a recording is judged. A found run has a few hundred events.
 pub(super) const EVENTS_MAX: u64 = 8_000;
+const ANY_RUN_EVENTS_MAX: u64 = 100_000;
 /// A cluster that is stuck has some ten thousand events until that is proven.
 const PROOF_EVENTS_MAX: u64 = 100_000;
 
@@ -51,6 +52,14 @@ pub enum Harm {
 }
 
 impl Harm {
+    /// Replays a recording up to its first violation of safety, whether or not a rule is edited. Returns the harm, the
+    /// time at which it can be seen, and the last event up to then. Only the first 100,000 events are judged.
+    #[must_use]
+    pub fn of(recording: &Recording) -> Option<(Self, Instant, EventId)> {
+        let (cluster, judge) = replayed(recording, ANY_RUN_EVENTS_MAX)?;
+        Some((judge.harm?, cluster.now(), cluster.journal().last()?.id))
+    }
+
     /// Returns `true` for a violation of safety, and `false` for one of liveness.
     #[must_use]
     pub const fn is_unsafe(&self) -> bool {
@@ -87,7 +96,7 @@ impl Finding {
     /// Judges a recording by a replay. Returns `None` unless an edited rule makes a difference, and harm follows.
     #[must_use]
     pub fn of(recording: &Recording) -> Option<Self> {
-        let (cluster, judge) = replayed(recording)?;
+        let (cluster, judge) = replayed(recording, EVENTS_MAX)?;
         let departures = [judge.first_departure?, judge.last_departure?];
         let (harm, at) = if let Some(harm) = judge.harm.clone() {
             (harm, cluster.now())
@@ -122,10 +131,10 @@ const fn is_edit(action: &Action) -> bool {
 }
 
 /// Plays up to the end or to the first violation of safety.
-fn replayed(recording: &Recording) -> Option<(Cluster, Judge)> {
+fn replayed(recording: &Recording, events_max: u64) -> Option<(Cluster, Judge)> {
     let (mut replay, mut judge) = (Replay::of(recording, |_| {}).ok()?, Judge::default());
     while judge.harm.is_none() && replay.step() {
-        (replay.cluster().events() <= EVENTS_MAX).then_some(())?;
+        (replay.cluster().events() <= events_max).then_some(())?;
         judge.follow(replay.cluster());
     }
     Some((replay.cluster().clone(), judge))
@@ -139,7 +148,7 @@ fn is_stuck(recording: &Recording, cluster: &Cluster, judge: Judge) -> bool {
         && cluster.is_writing()
         && cluster.has_connected_majority()
         && !commits_again(cluster.clone(), judge)
-        && replayed(&by_paper).is_some_and(|(cluster, judge)| commits_again(cluster, judge))
+        && replayed(&by_paper, EVENTS_MAX).is_some_and(|(cluster, judge)| commits_again(cluster, judge))
 }
 
 fn commits_again(mut cluster: Cluster, mut judge: Judge) -> bool {
@@ -172,6 +181,7 @@ pub(super) struct Judge {
     /// For each index from 1, the first node that has applied an entry there, and that entry.
     applied: Vec<(NodeId, LogId, EntryText)>,
     confirmed: Vec<LogId>,
+    winners: Vec<(Term, NodeId)>,
     /// The first violation of safety.
     pub(super) harm: Option<Harm>,
     /// The number of times that a leader has committed.
@@ -194,9 +204,16 @@ impl Judge {
 
     fn take(&mut self, cluster: &Cluster, record: &Record) -> Option<Harm> {
         match &record.what {
-            EventKind::Broken(Violation::TwoLeaders { term, first, second }) => {
-                let (term, nodes) = (*term, [*first, *second]);
-                return Some(Harm::TwoLeaders { term, nodes });
+            EventKind::Node(Event::RoleChanged {
+                to: Role::Leader,
+                term,
+                ..
+            }) => {
+                let (term, second) = (*term, record.node?);
+                self.winners.push((term, second));
+                let (_, first) = self.winners.iter().find(|(won, _)| *won == term)?;
+                let nodes = [*first, second];
+                return (*first != second).then_some(Harm::TwoLeaders { term, nodes });
             }
             EventKind::Applied { first, upto } => {
                 let node = record.node?;
@@ -245,6 +262,7 @@ impl Judge {
             };
             let is_lost = self.confirmed.contains(entry)
                 && entry.term < core.term()
+                && entry.index > core.log().base().index
                 && log().all(|kept| kept.text != *text);
             is_lost.then(|| Harm::LostWrite {
                 command: command.clone(),

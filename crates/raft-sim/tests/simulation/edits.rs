@@ -1,7 +1,8 @@
 //! Tests of rewritten rules: the paper's texts are the core, and the search finds the harm of other texts.
 
-use raft_sim::edits::{EditSearch, Expression, Finding, Harm, RuleName};
+use raft_sim::edits::{EditSearch, Expression, Finding, Harm, RuleName, SwitchSearch};
 use raft_sim::faults::{FaultProfile, FaultRun};
+use raft_sim::mutants::Mutant;
 use raft_sim::{
     ActError, Action, Cluster, EntryText, EventKind, Index, Micros, Observed, Replay, Role, Run, Settings,
     Stamp, Stamped,
@@ -50,11 +51,30 @@ const SAFE: [Edit; 4] = [
     ("vote", " or votedFor == candidateId", ""),
 ];
 
-fn search((rule, old, new): Edit, seed: u64, budget: u64) -> EditSearch {
+/// Only a few runs refute these: figure 8 without a spare term, or with five nodes, or late.
+const BARELY_UNSAFE: [Edit; 4] = [
+    ("commit", "== currentTerm", ">= currentTerm - 2"),
+    (
+        "commit",
+        "log[N].term == currentTerm",
+        "(log[N].term == currentTerm or nodes == 5)",
+    ),
+    (
+        "commit",
+        "log[N].term == currentTerm",
+        "(log[N].term == currentTerm or currentTerm > 6)",
+    ),
+    ("vote", "lastLogIndex >=", "lastLogIndex + 1 >="),
+];
+
+fn expression((rule, old, new): Edit) -> Expression {
     let rule = RuleName::named(rule).unwrap();
     assert!(rule.paper_text().contains(old), "{old}");
-    let edit = Expression::parse(rule, &rule.paper_text().replace(old, new)).unwrap();
-    let mut search = EditSearch::new(&[edit], seed, budget);
+    Expression::parse(rule, &rule.paper_text().replace(old, new)).unwrap()
+}
+
+fn search(edit: Edit, seed: u64, budget: u64) -> EditSearch {
+    let mut search = EditSearch::new(&[expression(edit)], seed, budget);
     while search.step() {}
     search
 }
@@ -137,6 +157,66 @@ fn search_finds_a_short_run_for_each_unsafe_edit() {
 }
 
 #[test]
+fn first_round_refutes_commits_of_entries_that_are_two_terms_old() {
+    let mut search = EditSearch::round(&[expression(BARELY_UNSAFE[0])], 0);
+    while search.finding().is_none() && search.step() {}
+    assert!(search.finding().unwrap().harm.is_unsafe());
+}
+
+#[test]
+fn commits_of_older_entries_shrink_to_figure_8_with_three_nodes_four_terms_and_one_write() {
+    let search = search(
+        ("commit", " and log[N].term == currentTerm", ""),
+        0,
+        EditSearch::EVENTS,
+    );
+    let finding = search.finding().unwrap();
+    assert!(matches!(finding.harm, Harm::LostWrite { .. }), "{finding:?}");
+    let cluster = finding.recording.replay().unwrap();
+    let terms = cluster
+        .node_ids()
+        .filter_map(|node| Some(cluster.core(node)?.term().0));
+    assert_eq!(
+        (cluster.nodes(), terms.max(), cluster.submissions().count()),
+        (3, Some(4), 1)
+    );
+}
+
+#[test]
+fn later_round_ignores_stuck_runs() {
+    let edits = [expression(STUCK[2])];
+    let finds = [0, 1].map(|round| {
+        let mut search = EditSearch::round(&edits, round);
+        while search.events() < 30_000 && search.step() {}
+        search.finding().is_some()
+    });
+    assert_eq!(finds, [true, false]);
+}
+
+#[test]
+fn run_of_a_switch_ends_at_a_harm_that_needs_the_switch() {
+    for name in sweep::sample(["vote_checks_log", "vote_is_persisted"]) {
+        let switch = Mutant::named(name).unwrap();
+        let mut search = SwitchSearch::new(&[switch], 0, SwitchSearch::EVENTS);
+        while search.step() {}
+        let recording = search.recording().expect(name);
+        let cluster = recording.replay().expect("the recording is exact");
+        let (harm, at, event) = Harm::of(recording).expect(name);
+        assert!(
+            harm.is_unsafe() && cluster.violations().next().is_some(),
+            "{name}"
+        );
+        assert_eq!(
+            (at, event),
+            (recording.end.at, cluster.journal().last().unwrap().id)
+        );
+        let mut correct = Replay::of(recording, |settings| switch.switch_on(settings)).unwrap();
+        correct.finish(u64::MAX);
+        assert_eq!(Harm::of(&correct.recording()), None, "{name}");
+    }
+}
+
+#[test]
 fn short_search_finds_stuck_edits_and_accuses_no_safe_one() {
     assert_verdicts(&STUCK, Some(false), 0, 150_000);
     assert_verdicts(&SAFE, None, 0, sweep::cases(250_000));
@@ -147,6 +227,7 @@ fn short_search_finds_stuck_edits_and_accuses_no_safe_one() {
 fn verdicts_are_the_same_with_other_seeds_and_twice_the_budget() {
     for seed in 1..3 {
         assert_verdicts(&UNSAFE, Some(true), seed, 2 * EditSearch::EVENTS);
+        assert_verdicts(&BARELY_UNSAFE, Some(true), seed, 2 * EditSearch::EVENTS);
         assert_verdicts(&STUCK, Some(false), seed, 2 * EditSearch::EVENTS);
         assert_verdicts(&SAFE, None, seed, 2 * EditSearch::EVENTS);
     }

@@ -197,6 +197,9 @@ impl Cluster {
                     server.answers.push((entry.id.index, output));
                 }
             }
+            if !self.is_checked {
+                return;
+            }
             let content_hash = server.machine.machine().hash();
             // Only the first difference is reported, because all later states differ too.
             let differs = self.checker.applied(
