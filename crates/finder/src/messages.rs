@@ -16,26 +16,39 @@ pub struct SearchRequest {
     pub first: String,
 }
 
-/// Tells the worker to search for the harm of rewritten rules.
+/// Tells the worker to run one round of the search for the harm of rewritten rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct EditRequest(pub Vec<Expression>);
+pub struct EditRequest {
+    pub edits: Vec<Expression>,
+    /// See [`raft_sim::edits::EditSearch::round`].
+    pub round: u32,
+}
 
 impl EditRequest {
-    /// Converts the request to strings, for the worker: the name and the text of each rule.
+    /// Converts the request to strings, for the worker: the round, then the name and the text of each rule.
     #[must_use]
     pub fn to_strings(&self) -> Vec<String> {
-        let pairs = self.0.iter().flat_map(|edit| [edit.rule().name(), edit.text()]);
-        pairs.map(str::to_owned).collect()
+        let pairs = self
+            .edits
+            .iter()
+            .flat_map(|edit| [edit.rule().name(), edit.text()]);
+        std::iter::once(self.round.to_string())
+            .chain(pairs.map(str::to_owned))
+            .collect()
     }
 
     /// Converts the strings of [`Self::to_strings`] back. Returns `None` if they are not such a request.
     #[must_use]
     pub fn from_strings(strings: &[String]) -> Option<Self> {
-        let edits = strings.chunks(2).map(|pair| match pair {
+        let (round, pairs) = strings.split_first()?;
+        let edits = pairs.chunks(2).map(|pair| match pair {
             [name, text] => Expression::parse(RuleName::named(name)?, text).ok(),
             _ => None,
         });
-        edits.collect::<Option<_>>().map(Self)
+        Some(Self {
+            round: round.parse().ok()?,
+            edits: edits.collect::<Option<_>>()?,
+        })
     }
 }
 
@@ -213,6 +226,17 @@ mod tests {
             };
             assert_eq!(Report::from_strings(report.clone().into_strings()), Some(report));
         }
+    }
+
+    #[test]
+    fn edit_request_is_unchanged_by_conversion_and_no_other_request_is_taken_for_one() {
+        let edits = vec![Expression::parse(RuleName::Win, "votes > 1").unwrap()];
+        let request = EditRequest { edits, round: 7 };
+        assert_eq!(EditRequest::from_strings(&request.to_strings()), Some(request));
+        assert_eq!(
+            EditRequest::from_strings(&["rollback", "", "0"].map(String::from)),
+            None
+        );
     }
 
     #[test]
