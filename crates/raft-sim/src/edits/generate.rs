@@ -127,13 +127,37 @@ fn change_leader(trial: &mut Trial, rng: &mut Rng) {
     };
     let others: Vec<_> = trial.cluster.ids().filter(|node| !away.contains(node)).collect();
     let Some(node) = pick(rng, &others) else { return };
-    trial.perform_all(&[Step::Campaign(node), Step::Await(Trigger::Win)]);
+    if rng.one_in(5) {
+        challenge(trial, rng, &others);
+    } else {
+        trial.perform(Step::Campaign(node));
+    }
+    trial.perform(Step::Await(Trigger::Win));
     if rng.one_in(4) {
         write(trial, rng);
     }
     for _ in 0..rng.up_to(2) {
         trial.perform(Step::Await(pick(rng, &PROGRESS).unwrap_or(Trigger::Commit)));
     }
+}
+
+/// Lets the node with the oldest term campaign, often for a term that has a winner. The others may restart first.
+fn challenge(trial: &mut Trial, rng: &mut Rng, nodes: &[NodeId]) {
+    let term = |node: &NodeId| trial.cluster.core(*node).map(raft::Node::term);
+    let Some(node) = nodes.iter().copied().min_by_key(term) else {
+        return;
+    };
+    if rng.one_in(2) {
+        for other in nodes.iter().filter(|other| **other != node) {
+            reboot(trial, *other);
+        }
+    }
+    trial.perform(Step::Act(Action::TimeOut { node }));
+}
+
+fn reboot(trial: &mut Trial, node: NodeId) {
+    trial.perform(Step::Act(Action::Stop { node }));
+    trial.perform(Step::Act(Action::Restart { node }));
 }
 
 fn stop(trial: &mut Trial, node: NodeId) {
@@ -179,10 +203,7 @@ fn strike(trial: &mut Trial, rng: &mut Rng, fault: Fault) {
         }
         Fault::Stop if rng.one_in(4) => trial.perform(Step::Act(Action::Stop { node })),
         Fault::Stop => stop(trial, node),
-        Fault::Reboot => {
-            trial.perform(Step::Act(Action::Stop { node }));
-            trial.perform(Step::Act(Action::Restart { node }));
-        }
+        Fault::Reboot => reboot(trial, node),
         Fault::Repair => {
             heal(trial);
             restart_all(trial);

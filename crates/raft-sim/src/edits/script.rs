@@ -49,6 +49,30 @@ pub(super) enum Disturbance {
     Delay(Micros),
 }
 
+impl Step {
+    /// Returns the step with other names for its nodes, or `None` if it needs a node that gets none.
+    pub(super) fn renamed(&self, new_name: impl Fn(NodeId) -> Option<NodeId> + Copy) -> Option<Self> {
+        let mut step = self.clone();
+        match &mut step {
+            Self::Write(node)
+            | Self::Campaign(node)
+            | Self::Act(Action::Stop { node } | Action::Restart { node } | Action::TimeOut { node }) => {
+                *node = new_name(*node)?;
+            }
+            Self::Disturb(a, b, _) | Self::Act(Action::CutBoth { a, b }) => {
+                (*a, *b) = (new_name(*a)?, new_name(*b)?);
+            }
+            Self::Act(Action::Partition { groups }) => {
+                for group in groups {
+                    *group = group.iter().copied().filter_map(new_name).collect();
+                }
+            }
+            Self::Sleep(_) | Self::Await(_) | Self::WriteToLeader | Self::Act(_) => {}
+        }
+        Some(step)
+    }
+}
+
 impl Trigger {
     pub(super) fn of(record: &Record) -> Option<Self> {
         let EventKind::Node(event) = &record.what else {

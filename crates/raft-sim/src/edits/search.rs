@@ -19,7 +19,10 @@ const SETUP_EVENTS: u64 = 20;
 /// A run looks stuck after this many election timeouts without a commit. [`Finding::of`] then waits much longer.
 const STUCK_TIMEOUTS: u64 = 15;
 /// The number of finds of which the smallest is kept.
-const FINDS: u32 = 8;
+const FINDS: u32 = 6;
+/// Shrinking costs more than finding. So only the smallest of this many finds, or of those in this many events, is shrunk.
+const BATCH_FINDS: usize = 12;
+const BATCH_EVENTS: u64 = 20_000;
 /// Fewer, because each attempt to shrink such a run has to wait for it.
 const STUCK_FINDS: u32 = 3;
 const STUCK_BUDGET_SHARE: u64 = 4;
@@ -44,6 +47,9 @@ pub struct EditSearch {
     archive: Archive,
     /// The start of the next runs, the number of faults that each adds at most, and how many runs are left.
     beginning: Option<(Trial, u64, u64)>,
+    /// Unsafe runs that are not shrunk yet.
+    batch: Vec<Failure>,
+    batch_ends_at: u64,
     shrinker: Option<Shrinker>,
     unsafe_finds: u32,
     stuck_finds: u32,
@@ -90,6 +96,8 @@ impl EditSearch {
             departing_runs: 0,
             archive: Archive::default(),
             beginning: None,
+            batch: Vec::new(),
+            batch_ends_at: u64::MAX,
             shrinker: None,
             unsafe_finds: 0,
             stuck_finds: 0,
@@ -103,10 +111,13 @@ impl EditSearch {
     pub fn step(&mut self) -> bool {
         if let Some(shrinker) = self.shrinker.take() {
             self.shrink(shrinker);
-        } else if self.events < self.limit {
+        } else if self.batch.len() >= BATCH_FINDS || self.events >= self.batch_ends_at.min(self.limit) {
+            self.shrinker = self.batch.drain(..).min_by_key(cost).map(Shrinker::new);
+            self.batch_ends_at = u64::MAX;
+        } else {
             self.try_new_run();
         }
-        self.shrinker.is_some() || self.events < self.limit
+        self.shrinker.is_some() || !self.batch.is_empty() || self.events < self.limit
     }
 
     fn next_beginning(&mut self) -> Option<(Trial, u64, u64)> {
@@ -146,20 +157,28 @@ impl EditSearch {
         let failure = failure.flatten().filter(|_| self.may_do_harm(&trial));
         let is_stuck = failure.as_ref().is_some_and(|failure| !failure.harm.is_unsafe());
         self.count(&trial, events_before, is_stuck);
-        // Most runs that look stuck recover in the end, and are not worth shrinking.
-        self.shrinker = failure
-            .filter(|failure| {
-                self.may_beat_best(failure) && (!is_stuck || self.keep(failure.clone()).is_some())
-            })
-            .map(Shrinker::new);
+        if let Some(failure) = failure.filter(|failure| self.may_beat_best(failure)) {
+            self.take_find(failure);
+        }
         self.runs += 1;
         self.departing_runs += u64::from(trial.judge.last_departure.is_some());
+    }
+
+    fn take_find(&mut self, failure: Failure) {
+        if failure.harm.is_unsafe() {
+            self.batch.push(failure);
+            self.batch_ends_at = self.batch_ends_at.min(self.events + BATCH_EVENTS);
+        } else if self.keep(failure.clone()).is_some() {
+            // Most runs that look stuck recover in the end, and are not worth shrinking.
+            self.shrinker = Some(Shrinker::new(failure));
+        }
     }
 
     /// Rules that get stuck may also be unsafe, which weighs more. So stuck runs get only a share of the events.
     const fn looks_for_stuck(&self) -> bool {
         self.wants_stuck
             && self.unsafe_finds == 0
+            && self.batch.is_empty()
             && self.stuck_finds < STUCK_FINDS
             && self.stuck_events * STUCK_BUDGET_SHARE <= self.events
     }
@@ -229,13 +248,13 @@ impl EditSearch {
             (self.archive, self.beginning) = (Archive::default(), None);
         }
         let more = self.budget / BUDGET_SHARE_AFTER_FIND;
-        let more = match &self.best {
-            Some(best) if best.actions > ACTIONS_MAX => return,
-            Some(best) if best.wins.len() > WINS_MAX => 3 * more,
-            _ if self.unsafe_finds < FINDS => more,
-            _ => 0,
+        self.limit = match &self.best {
+            Some(best) if best.actions > ACTIONS_MAX => self.budget,
+            Some(best) if best.wins.len() > WINS_MAX && is_best => self.budget.min(self.events + 2 * more),
+            Some(best) if best.wins.len() > WINS_MAX => self.limit,
+            _ if self.unsafe_finds < FINDS => self.limit.min(self.events + more),
+            _ => self.limit.min(self.events),
         };
-        self.limit = self.limit.min(self.events + more);
     }
 
     /// The smallest harmful run so far. One that is unsafe comes before one that is stuck.
@@ -266,7 +285,7 @@ impl EditSearch {
         self.events
     }
 
-    /// How much of the search is done, from 0 to 100. It may jump ahead after a find.
+    /// How much of the search is done, from 0 to 100. It may jump after a find.
     #[must_use]
     pub fn percent(&self) -> u64 {
         (self.events.saturating_mul(100) / self.limit.max(1)).min(100)

@@ -14,7 +14,7 @@ const TERM_COST: u64 = 2;
 const MICROS_PER_ACTION: u64 = 250_000;
 
 /// The changes that are tried at each step, in turn.
-const CHANGES: [Change; 12] = [
+const CHANGES: [Change; 15] = [
     Change::ArrangeElections,
     Change::Remove(8),
     Change::Remove(5),
@@ -26,6 +26,9 @@ const CHANGES: [Change; 12] = [
     Change::WriteOnce(None),
     Change::WriteOnce(Some(Trigger::Win)),
     Change::WriteOnce(Some(Trigger::Commit)),
+    Change::WriteOnceTo(NodeId(1)),
+    Change::WriteOnceTo(NodeId(2)),
+    Change::WriteOnceTo(NodeId(3)),
     Change::Settings,
 ];
 
@@ -36,6 +39,8 @@ enum Change {
     WaitLess,
     /// Replaces the client that keeps writing by one write to the leader, after this event.
     WriteOnce(Option<Trigger>),
+    /// The same for a node that may only believe that it leads.
+    WriteOnceTo(NodeId),
     /// Makes each winner campaign at once. That saves split votes, and the same nodes win after other changes.
     ArrangeElections,
     Settings,
@@ -162,11 +167,18 @@ impl Change {
                 let once = trigger.map(Step::Await).into_iter().chain([Step::WriteToLeader]);
                 steps.splice(position..=position, once);
             }
+            (Self::WriteOnceTo(node), Some(Step::Act(Action::KeepWriting { .. })))
+                if best.harm.is_unsafe() =>
+            {
+                steps[position] = Step::Write(node);
+            }
             (Self::ArrangeElections, _) if position == 0 && best.harm.is_unsafe() => {
-                arrange_elections(steps, &best.wins)?
+                arrange_elections(steps, &best.wins)?;
             }
             (Self::Settings, _) if position == 0 && script.sends_singly => script.sends_singly = false,
-            (Self::Settings, _) if position == 1 && script.nodes > 3 => script.nodes = 3,
+            (Self::Settings, _) if position == 1 && script.nodes > 3 => {
+                keep_three_nodes(&mut script, &best.wins);
+            }
             _ => return None,
         }
         Some(script)
@@ -175,6 +187,19 @@ impl Change {
 
 const fn shorter_sleep(span: Micros) -> Step {
     Step::Sleep(Micros::from_millis(span.0 / 1_600))
+}
+
+/// Keeps the winners of elections, as far as possible. Steps that need another node are left out.
+fn keep_three_nodes(script: &mut Script, wins: &[(usize, NodeId)]) {
+    let mut kept = Vec::new();
+    for node in (wins.iter().map(|(_, node)| *node)).chain((1..=script.nodes).map(NodeId)) {
+        if kept.len() < 3 && !kept.contains(&node) {
+            kept.push(node);
+        }
+    }
+    let new_name = |node: NodeId| Some(NodeId((1..).zip(&kept).find(|(_, old)| **old == node)?.0));
+    script.nodes = 3;
+    script.steps = (script.steps.iter().filter_map(|step| step.renamed(new_name))).collect();
 }
 
 /// Returns `None` if all elections are arranged already.

@@ -55,6 +55,7 @@ pub(super) struct Failure {
     /// The winner of each election, after the position of the step during which it won.
     pub(super) wins: Vec<(usize, NodeId)>,
     pub(super) terms: u64,
+    /// A client that keeps writing counts as one more.
     pub(super) writes: u64,
 }
 
@@ -291,7 +292,7 @@ impl Trial {
             actions: self.actions.len() - self.edits,
             wins: self.wins.clone(),
             terms: self.highest_term(),
-            writes: self.cluster.submissions().count() as u64,
+            writes: self.cluster.submissions().count() as u64 + u64::from(self.cluster.is_writing()),
         }
     }
 }

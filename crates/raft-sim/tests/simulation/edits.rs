@@ -195,7 +195,7 @@ fn later_round_ignores_stuck_runs() {
 
 #[test]
 fn run_of_a_switch_ends_at_a_harm_that_needs_the_switch() {
-    for name in sweep::sample(["vote_checks_log", "vote_is_persisted"]) {
+    for name in ["vote_checks_log", "vote_is_persisted"] {
         let switch = Mutant::named(name).unwrap();
         let mut search = SwitchSearch::new(&[switch], 0, SwitchSearch::EVENTS);
         while search.step() {}
