@@ -1,10 +1,11 @@
 //! `raftarium mutants`: switches off each rule of Raft, and measures how soon an invariant is violated. Then
 //! it checks that correct Raft violates none in the same number of events. The runs are in `hunt.rs`, the
-//! printed tables in `report.rs`. `edits.rs` tries the rewritten rules of `--rule`.
+//! printed tables in `report.rs`. `edits.rs` tries the rewritten rules of `--rule`, in the rounds of `rounds.rs`.
 
 mod edits;
 mod hunt;
 mod report;
+mod rounds;
 
 use crate::arguments::by_name::RULES;
 use crate::arguments::values::{count, number, threads};
@@ -51,7 +52,7 @@ pub(crate) struct Args {
     /// Only list the rules.
     #[arg(long)]
     list: bool,
-    /// Maximum number of events to simulate for each rule [default: 5M, or 1M with --rule].
+    /// Maximum number of events to simulate for each rule [default: 5M, or with --rule 1M and then 8M more if nothing unsafe is found].
     #[arg(long, value_name = "N", value_parser = count)]
     budget_events: Option<u64>,
     /// Number of times to catch each rule, if the budget allows.

@@ -1,14 +1,15 @@
 //! `raftarium mutants --rule`: searches for the harm of rewritten rules, as the page does.
 
-use super::Args;
+use super::{Args, rounds};
 use crate::error::Error;
+use crate::fault_runs::batch::jobs;
 use crate::interrupt::Stop;
 use crate::output::format::{group_digits, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, say};
 use crate::recording::save::{RunDirectory, SavedRun};
 use crate::{CommonOptions, Outcome};
-use raft_sim::edits::{EditSearch, Expression, Finding, Harm, RuleName};
+use raft_sim::edits::{Expression, Finding, Harm, RuleName};
 use raft_sim::story::{self, Language};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -44,13 +45,10 @@ struct Found {
 pub(super) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let edits = parse_all(&args.edits).map_err(Error::Usage)?;
     let directory = RunDirectory::of(args.keep.as_ref())?;
-    let mut search = EditSearch::new(&edits, 0, args.budget_events.unwrap_or(EditSearch::EVENTS));
     let mut progress = Progress::of(Some(100), "%");
-    while !stop.is_set() && search.step() {
-        progress.update(search.percent(), |_| pluralize(search.runs(), "run"));
-    }
+    let search = rounds::search(&edits, args.budget_events, jobs(args.jobs), &mut progress, stop);
     progress.clear();
-    let found = search.finding().map(|finding| Found {
+    let found = search.finding.as_ref().map(|finding| Found {
         harm: harm_name(&finding.harm),
         says: story::harm_says(Language::English, &finding.harm),
         nodes: finding.recording.settings.nodes,
@@ -70,21 +68,21 @@ pub(super) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             .iter()
             .map(|edit| (edit.rule().name(), edit.text()))
             .collect(),
-        verdict: match search.finding() {
+        verdict: match search.finding.as_ref() {
             Some(finding) if finding.harm.is_unsafe() => "unsafe",
             Some(_) => "stuck",
             None => "none",
         },
-        runs: search.runs(),
-        departing_runs: search.departing_runs(),
-        events: search.events(),
+        runs: search.runs,
+        departing_runs: search.departing_runs,
+        events: search.events,
         seconds: progress.elapsed_seconds(),
         found,
     };
     if common.json {
         terminal::json(&document);
     } else {
-        print(&document, search.finding());
+        print(&document, search.finding.as_ref());
     }
     let outcome = match &document.found {
         _ if stop.is_set() => Outcome::Interrupted,
