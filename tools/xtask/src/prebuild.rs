@@ -11,8 +11,12 @@ use crate::{page, test};
 pub(crate) fn run() -> Result<()> {
     test::install_tools()?;
     system::clients()?;
-    for (package, kind) in [("raftarium-web", "--bins"), ("raftarium-element", "--lib")] {
-        let build = cmd!("cargo build --package {package} {kind} --target {WASM_TARGET} --profile page");
+    for (package, kind, profile) in [
+        ("raftarium-web", "--bins", "page"),
+        ("raftarium-worker", "--bins", "worker"),
+        ("raftarium-element", "--lib", "page"),
+    ] {
+        let build = cmd!("cargo build --package {package} {kind} --target {WASM_TARGET} --profile {profile}");
         build.envs(page::without_local_paths()?).run()?;
     }
     test::lint_benchmarks()

@@ -214,7 +214,7 @@ fn clippy() -> Result<()> {
     ))?;
     tools::target(WASM_TARGET)?;
     run_checked(cmd!(
-        "cargo clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM_TARGET} -- -D warnings"
+        "cargo clippy --package raftarium-web --package raftarium-element --package raftarium-worker --all-targets --target {WASM_TARGET} -- -D warnings"
     ))
 }
 

@@ -4,10 +4,8 @@
 //!
 //! The native build does nothing. On the command line, use `raftarium search` instead.
 
-use js_sys::{Array, Date, Function};
 use raftarium_finder::{EditRequest, Finder, Report, SearchRequest};
 use std::cell::RefCell;
-use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Number of events between two checks of the clock.
@@ -19,9 +17,22 @@ const REPORT_INTERVAL_MILLIS: f64 = 250.0;
 
 fn main() {}
 
+// Declared here, because js-sys takes long to compile.
+#[wasm_bindgen]
+extern "C" {
+    /// A JavaScript function that takes a report.
+    pub type OnReport;
+
+    #[wasm_bindgen(method)]
+    fn call(function: &OnReport, this: Option<u8>, report: Vec<String>);
+
+    #[wasm_bindgen(js_namespace = Date)]
+    fn now() -> f64;
+}
+
 thread_local! {
     /// Callback that receives the reports of the search.
-    static ON_REPORT: RefCell<Option<Function>> = const { RefCell::new(None) };
+    static ON_REPORT: RefCell<Option<OnReport>> = const { RefCell::new(None) };
     static RUNNING_SEARCH: RefCell<Option<RunningSearch>> = const { RefCell::new(None) };
 }
 
@@ -36,8 +47,7 @@ struct RunningSearch {
 fn send_report(report: Report) {
     ON_REPORT.with(|callback| {
         if let Some(callback) = &*callback.borrow() {
-            let texts: Array = report.into_strings().into_iter().map(JsValue::from).collect();
-            let _ = callback.call1(&JsValue::NULL, &texts);
+            callback.call(None, report.into_strings());
         }
     });
 }
@@ -45,7 +55,7 @@ fn send_report(report: Report) {
 /// Starts a search from a serialized [`SearchRequest`] or [`EditRequest`]. Must be called before [`search_step`]. `on_report` is
 /// called with every report.
 #[wasm_bindgen]
-pub fn search_begin(order: Vec<String>, on_report: Function) {
+pub fn search_begin(order: Vec<String>, on_report: OnReport) {
     ON_REPORT.with(|callback| *callback.borrow_mut() = Some(on_report));
     std::panic::set_hook(Box::new(|panic| send_report(Report::failed(panic.to_string()))));
     let finder = match (
@@ -58,7 +68,7 @@ pub fn search_begin(order: Vec<String>, on_report: Function) {
     };
     match finder {
         Ok(finder) => {
-            let (started_at, last_report_at) = (Date::now(), Date::now());
+            let (started_at, last_report_at) = (now(), now());
             let begun = RunningSearch {
                 finder,
                 started_at,
@@ -79,10 +89,10 @@ pub fn search_step() -> bool {
 
 impl RunningSearch {
     fn step(&mut self) -> bool {
-        let until = Date::now() + SLICE_MILLIS;
+        let until = now() + SLICE_MILLIS;
         loop {
             let more = self.finder.step(EVENTS_PER_CLOCK_CHECK);
-            let now = Date::now();
+            let now = now();
             if !more || now - self.last_report_at >= REPORT_INTERVAL_MILLIS {
                 self.last_report_at = now;
                 #[allow(
