@@ -132,6 +132,11 @@ fn change_leader(trial: &mut Trial, rng: &mut Rng) {
     } else {
         trial.perform(Step::Campaign(node));
     }
+    if rng.one_in(8) {
+        // Then a request for a vote, or its reply, is on its way.
+        trial.perform(Step::Sleep(Micros::from_millis(5 + rng.up_to(30))));
+        disturb(trial, rng);
+    }
     trial.perform(Step::Await(Trigger::Win));
     if rng.one_in(4) {
         write(trial, rng);

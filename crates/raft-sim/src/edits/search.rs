@@ -30,8 +30,6 @@ const STUCK_BUDGET_SHARE: u64 = 4;
 const BUDGET_SHARE_AFTER_FIND: u64 = 7;
 /// A run with more actions is only shown if the budget yields no other.
 const ACTIONS_MAX: usize = 12;
-/// A run with more elections than figure 8 is worth a longer search for a better one.
-const WINS_MAX: usize = 4;
 
 /// A search in small steps. Its result depends only on its arguments.
 pub struct EditSearch {
@@ -57,6 +55,11 @@ pub struct EditSearch {
     best: Option<Failure>,
     /// The judgement of `best`, if rules are edited.
     finding: Option<Finding>,
+}
+
+/// A run that is longer than figure 8, with its four terms and one write, is worth a longer search for a better one.
+const fn is_long(failure: &Failure) -> bool {
+    failure.terms + failure.writes > 5
 }
 
 impl EditSearch {
@@ -250,8 +253,8 @@ impl EditSearch {
         let more = self.budget / BUDGET_SHARE_AFTER_FIND;
         self.limit = match &self.best {
             Some(best) if best.actions > ACTIONS_MAX => self.budget,
-            Some(best) if best.wins.len() > WINS_MAX && is_best => self.budget.min(self.events + 2 * more),
-            Some(best) if best.wins.len() > WINS_MAX => self.limit,
+            Some(best) if is_long(best) && is_best => self.budget.min(self.events + 2 * more),
+            Some(best) if is_long(best) => self.limit,
             _ if self.unsafe_finds < FINDS => self.limit.min(self.events + more),
             _ => self.limit.min(self.events),
         };
