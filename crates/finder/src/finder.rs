@@ -239,7 +239,7 @@ mod tests {
 
     #[test]
     fn search_for_any_violation_ends_at_the_harm_of_a_switch() {
-        let first = run(&request("any-law", "vote_checks_log", "0"));
+        let first = run(&request("any-law", "commit_needs_majority", "0"));
         let recording = Recording::from_json(first.recording.as_ref().unwrap()).unwrap();
         let (_, at, event) = Harm::of(&recording).unwrap();
         assert_eq!(
@@ -249,7 +249,7 @@ mod tests {
         assert!(first.actions <= first.actions_before, "{first:?}");
         let second = run(&request(
             "any-law",
-            "vote_checks_log",
+            "commit_needs_majority",
             &next_run_number(&first.number),
         ));
         assert_ne!(first.recording, second.recording);

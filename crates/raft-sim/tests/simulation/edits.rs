@@ -195,10 +195,10 @@ fn later_round_ignores_stuck_runs() {
 
 #[test]
 fn run_of_a_switch_ends_at_a_harm_that_needs_the_switch() {
-    for name in ["vote_checks_log", "vote_is_persisted"] {
+    for name in sweep::sample(["vote_is_persisted", "vote_checks_log"]) {
         let switch = Mutant::named(name).unwrap();
         let mut search = SwitchSearch::new(&[switch], 0, SwitchSearch::EVENTS);
-        while search.step() {}
+        while search.recording().is_none() && search.step() {}
         let recording = search.recording().expect(name);
         let cluster = recording.replay().expect("the recording is exact");
         let (harm, at, event) = Harm::of(recording).expect(name);
