@@ -53,6 +53,7 @@ pub mod kv;
 pub mod metrics;
 mod run;
 mod settings;
+#[doc(hidden)]
 mod sorted;
 pub mod story;
 pub mod text_file;
@@ -89,6 +90,8 @@ pub use settings::{
     ClientSettings, ClockSettings, DiskSettings, HostRules, Limits, LinkSettings, NodeSetting, OPENING_SEED,
     ReadSettings, Settings, SettingsError, SnapshotSettings, Timing,
 };
+#[doc(hidden)]
+pub use sorted::SortedMap;
 pub use story::export;
 
 #[doc(hidden)]

@@ -31,8 +31,7 @@ use crate::ui::geometry::Rect;
 use raft_lab::Selection;
 use raft_lab::modes::focus::{Focus, Note};
 use raft_lessons::Sign;
-use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, given};
-use std::collections::BTreeMap;
+use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, SortedMap, given};
 use web_sys::Element;
 
 /// Half the gap between two cells of a row, unless they are very narrow.
@@ -50,7 +49,7 @@ pub(crate) struct BoardSvg {
     row_layer: Element,
     elections: Element,
     remarks: Element,
-    rows: BTreeMap<NodeId, RowSvg>,
+    rows: SortedMap<NodeId, RowSvg>,
     table: Table,
     notes: Vec<Note>,
     grid: Grid,
@@ -88,7 +87,7 @@ impl BoardSvg {
             row_layer,
             elections,
             remarks,
-            rows: BTreeMap::new(),
+            rows: SortedMap::new(),
             table: Table::default(),
             notes: Vec::new(),
             grid: Grid::default(),
@@ -258,15 +257,14 @@ impl BoardSvg {
             answers::publish(&self.group, table);
         }
         let is_gone = |node: &NodeId| table.rows.iter().all(|row| row.head.node != *node);
-        for (_, shapes) in self.rows.extract_if(.., |node, _| is_gone(node)) {
+        for shapes in self.rows.extract_if(|node, _| is_gone(node)) {
             shapes.group.remove();
         }
         for row in &table.rows {
             let node = row.head.node;
             let shapes = self
                 .rows
-                .entry(node)
-                .or_insert_with(|| RowSvg::new(&self.row_layer, node));
+                .get_or_insert_with(node, || RowSvg::new(&self.row_layer, node));
             shapes.paint(row, &geometry, moved, is_animated);
             if let Some(slide) = slide {
                 shapes.slide(slide, &geometry);

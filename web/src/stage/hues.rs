@@ -3,8 +3,8 @@
 //! Eight colours take turns, so terms 1 and 9 would look alike. Where such terms meet on the board, the newer one
 //! takes another colour, and keeps it.
 
+use raft_sim::SortedMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 /// Enough for figure 7 of the paper with its next leader.
 pub(crate) const HUE_COUNT: u64 = 8;
@@ -14,7 +14,7 @@ const PURPLES: [u64; 3] = [3, 5, 8];
 const HUE_OVERRIDES_MAX: usize = 256;
 
 thread_local! {
-    static CHANGED: RefCell<BTreeMap<u64, u64>> = const { RefCell::new(BTreeMap::new()) };
+    static CHANGED: RefCell<SortedMap<u64, u64>> = const { RefCell::new(SortedMap::new()) };
 }
 
 /// The number of a term's colour: 1 to 8, or 0 before the first term.

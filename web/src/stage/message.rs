@@ -16,8 +16,7 @@ use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
 use raft_lab::modes::focus::Focus;
 use raft_lessons::Sign;
-use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind};
-use std::collections::BTreeMap;
+use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind, SortedMap};
 use web_sys::Element;
 
 /// The scale of messages on a small stage.
@@ -39,7 +38,7 @@ pub(crate) struct Messages {
     batch_scale: Option<f64>,
     /// The last value of the `data-crowd` attribute, which is the number of messages in the crowd.
     counted: LastDrawn<usize>,
-    drawn: BTreeMap<MessageId, MessageSvg>,
+    drawn: SortedMap<MessageId, MessageSvg>,
     spare: Vec<MessageSvg>,
     round: u64,
     text: String,
@@ -83,7 +82,7 @@ impl Messages {
             batch_scale: None,
             counted: LastDrawn::nothing(),
             layer,
-            drawn: BTreeMap::new(),
+            drawn: SortedMap::new(),
             spare: Vec::new(),
             round: 0,
             text: String::new(),
@@ -169,7 +168,7 @@ impl Messages {
         }
         self.batch_scale = batch_scale;
         let round = self.round;
-        for (_, mut shapes) in self.drawn.extract_if(.., |_, shapes| shapes.round != round) {
+        for mut shapes in self.drawn.extract_if(|_, shapes| shapes.round != round) {
             if self.spare.len() < POOLED_ELEMENTS_MAX {
                 shapes.retire();
                 self.spare.push(shapes);

@@ -41,8 +41,7 @@ use raft_lab::Selection;
 use raft_lab::history::Wall;
 use raft_lab::modes::focus::Focus;
 use raft_lessons::Sign;
-use raft_sim::{Cluster, MessageId, NodeId, Role, Running};
-use std::collections::BTreeMap;
+use raft_sim::{Cluster, MessageId, NodeId, Role, Running, SortedMap};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
@@ -61,8 +60,8 @@ pub struct Stage {
     network: Element,
     board: BoardSvg,
     layers: Layers,
-    nodes: BTreeMap<NodeId, NodeSvg>,
-    links: BTreeMap<(NodeId, NodeId), LinkSvg>,
+    nodes: SortedMap<NodeId, NodeSvg>,
+    links: SortedMap<(NodeId, NodeId), LinkSvg>,
     messages: Messages,
     client: ClientSvg,
     second_client: Option<ClientSvg>,
@@ -146,8 +145,8 @@ impl Stage {
                 nodes,
                 labels,
             },
-            nodes: BTreeMap::new(),
-            links: BTreeMap::new(),
+            nodes: SortedMap::new(),
+            links: SortedMap::new(),
             messages: Messages::new(messages),
             client,
             second_client: None,
@@ -323,10 +322,10 @@ impl Stage {
         if !self.drawn_focus.changes_to(focus.clone()) {
             return;
         }
-        for (node, shapes) in &self.nodes {
+        for (node, shapes) in self.nodes.iter() {
             shapes.set_dimmed(!focus.includes_node(*node), focus.is_outlined(*node));
         }
-        for ((a, b), shapes) in &self.links {
+        for ((a, b), shapes) in self.links.iter() {
             set_flag(shapes.element(), "data-far", !focus.includes_link(*a, *b));
         }
         self.board.forget();
@@ -377,10 +376,10 @@ impl Stage {
     /// Moves nodes and links to their positions in the layout.
     fn place(&mut self) {
         let layout = &self.layout;
-        for (shapes, position) in self.nodes.values_mut().zip(&layout.nodes) {
+        for ((_, shapes), position) in self.nodes.iter_mut().zip(&layout.nodes) {
             shapes.place(layout, position);
         }
-        for ((a, b), shapes) in &mut self.links {
+        for ((a, b), shapes) in self.links.iter_mut() {
             if let (Some(a), Some(b)) = (
                 layout.position(*a).map(|position| position.centre),
                 layout.position(*b).map(|position| position.centre),
@@ -485,10 +484,10 @@ impl Stage {
         if !self.retired.changes_to(retired.to_vec()) {
             return;
         }
-        for (node, shapes) in &self.nodes {
+        for (node, shapes) in self.nodes.iter() {
             shapes.set_retired(retired.contains(node));
         }
-        for ((a, b), shapes) in &self.links {
+        for ((a, b), shapes) in self.links.iter() {
             set_flag(
                 shapes.element(),
                 "data-retired",
@@ -545,13 +544,12 @@ impl Stage {
         } = &self.layers;
         let is_in_scene = |node: &NodeId| scene.nodes.iter().any(|mark| mark.id == *node);
         self.nodes
-            .extract_if(.., |node, _| !is_in_scene(node))
-            .for_each(|(_, shapes)| shapes.remove());
+            .extract_if(|node, _| !is_in_scene(node))
+            .for_each(|shapes| shapes.remove());
         self.links.values().for_each(LinkSvg::remove);
         for mark in &scene.nodes {
             self.nodes
-                .entry(mark.id)
-                .or_insert_with(|| NodeSvg::new(mark, nodes, labels));
+                .get_or_insert_with(mark.id, || NodeSvg::new(mark, nodes, labels));
         }
         self.links = scene
             .links
@@ -655,7 +653,7 @@ impl Stage {
     /// Focuses a node and makes it the one that Tab returns to.
     pub fn focus_node(&self, node: NodeId) {
         if let Some(shapes) = self.nodes.get(&node) {
-            for (other, shapes) in &self.nodes {
+            for (other, shapes) in self.nodes.iter() {
                 set(
                     shapes.element(),
                     "tabindex",

@@ -7,9 +7,9 @@
 use raft_sim::raft::{AppendSource, CommitReason, RoleReason, TimerReason};
 use raft_sim::{
     Action, AskReason, Event, EventId, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId,
-    Record, Role, Violation,
+    Record, Role, SortedMap, Violation,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// Maximum number of events that `past` and `effects` return, including the event itself.
 const EVENTS_MAX: usize = 600;
@@ -333,7 +333,7 @@ fn silence_causes(journal: &Journal, record: &Record) -> Vec<EventId> {
 /// was lost. `before` are the events before the leader stepped down, latest first.
 fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) -> Vec<EventId> {
     // For each peer, the reason that was found so far, and `true` once the search for this peer is finished.
-    let mut peers: BTreeMap<NodeId, (Option<EventId>, bool)> = BTreeMap::new();
+    let mut peers: SortedMap<NodeId, (Option<EventId>, bool)> = SortedMap::new();
     for record in before {
         match &record.what {
             EventKind::Node(Event::RoleChanged { to: Role::Leader, .. }) if record.node == Some(leader) => {
@@ -341,7 +341,7 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
             }
             EventKind::Stopped { .. } | EventKind::Paused | EventKind::Unobserved => {
                 if let Some(node) = record.node.filter(|node| *node != leader) {
-                    let (why, is_found) = peers.entry(node).or_default();
+                    let (why, is_found) = peers.get_or_insert_with(node, Default::default);
                     if !*is_found {
                         (*why, *is_found) = (Some(record.id), true);
                     }
@@ -349,7 +349,7 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
             }
             EventKind::Delivered(packet) if record.node == Some(leader) => {
                 if let Some(from) = packet.name.from.node() {
-                    peers.entry(from).or_default().1 = true;
+                    peers.get_or_insert_with(from, Default::default).1 = true;
                 }
             }
             EventKind::Lost(packet, _) => {
@@ -358,7 +358,7 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
                     (Some(from), Some(to)) if to == leader => from,
                     _ => continue,
                 };
-                let (why, is_found) = peers.entry(peer).or_default();
+                let (why, is_found) = peers.get_or_insert_with(peer, Default::default);
                 if !*is_found {
                     *why = Some(record.id);
                 }
@@ -366,7 +366,7 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
             _ => {}
         }
     }
-    peers.into_values().filter_map(|(why, _)| why).collect()
+    peers.values().filter_map(|(why, _)| *why).collect()
 }
 
 /// Returns the earlier event that conflicts with a violation, such as the election of the other leader, or

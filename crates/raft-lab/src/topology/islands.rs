@@ -2,13 +2,12 @@
 //! individually do not count.
 
 use raft_sim::{Action, Cluster, NodeId, Observed, Run};
-use std::collections::BTreeSet;
 
 /// Returns the groups of a split network at the current instant of the run, or no groups if the network is
 /// not split.
 pub fn islands(run: &Run) -> Vec<Vec<NodeId>> {
     let cluster = run.cluster();
-    let cut: BTreeSet<(NodeId, NodeId)> = cluster
+    let cut: Vec<(NodeId, NodeId)> = cluster
         .links()
         .filter(|link| link.cut)
         .map(|link| (link.from, link.to))

@@ -51,7 +51,7 @@ impl Cut {
 
 /// Returns one link for each pair of nodes. `ways` contains one item for each direction of a link.
 pub fn links(ways: impl Iterator<Item = LinkView>) -> Vec<LinkMark> {
-    let mut pairs = std::collections::BTreeMap::new();
+    let mut pairs = raft_sim::SortedMap::new();
     for way in ways {
         let from_a = way.from < way.to;
         let (a, b) = if from_a {
@@ -59,12 +59,12 @@ pub fn links(ways: impl Iterator<Item = LinkView>) -> Vec<LinkMark> {
         } else {
             (way.to, way.from)
         };
-        let pair = pairs.entry((a, b)).or_insert(LinkMark { a, b, cut: Cut::None });
+        let pair = pairs.get_or_insert_with((a, b), || LinkMark { a, b, cut: Cut::None });
         if way.cut {
             pair.cut = pair.cut.with(from_a);
         }
     }
-    pairs.into_values().collect()
+    pairs.values().copied().collect()
 }
 
 /// Returns the ends of a working link of `node`. It crosses the ring if it can, where it is the easiest to see.

@@ -4,19 +4,19 @@
 use crate::browser::set_timeout;
 use crate::features::gallery::picture::Picture;
 use crate::i18n::language;
+use raft_sim::SortedMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// Pause between creating two pictures.
 const PAUSE_MILLIS: i32 = 12;
 
-type PictureCache = BTreeMap<(usize, String), Option<Rc<Picture>>>;
+type PictureCache = SortedMap<(usize, String), Option<Rc<Picture>>>;
 
 thread_local! {
     /// Pictures by language and card name. They are kept after the gallery is closed.
-    static PICTURE_CACHE: RefCell<PictureCache> = const { RefCell::new(BTreeMap::new()) };
+    static PICTURE_CACHE: RefCell<PictureCache> = const { RefCell::new(SortedMap::new()) };
 }
 
 fn key(name: &str) -> (usize, String) {

@@ -14,8 +14,7 @@ use crate::stage::svg::{
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
-use raft_sim::{NodeId, letter};
-use std::collections::BTreeMap;
+use raft_sim::{NodeId, SortedMap, letter};
 use web_sys::Element;
 
 /// The key of the cell into which the earlier entries are folded.
@@ -30,7 +29,7 @@ pub(super) struct RowSvg {
     lag: Option<Element>,
     head: LastDrawn<(RowHeader, bool)>,
     /// The cells by index. A folded column has the key [`EARLIER`] or `u64::MAX`.
-    cells: BTreeMap<u64, (CellSvg, Cell)>,
+    cells: SortedMap<u64, (CellSvg, Cell)>,
 }
 
 impl RowSvg {
@@ -45,7 +44,7 @@ impl RowSvg {
             lag: None,
             group,
             head: LastDrawn::nothing(),
-            cells: BTreeMap::new(),
+            cells: SortedMap::new(),
         }
     }
 
@@ -69,7 +68,7 @@ impl RowSvg {
             Kind::Entry | Kind::Bookkeeping | Kind::Term | Kind::Gap => cell.index,
         };
         let is_gone = |at: &u64| row.cells.iter().all(|cell| key(cell) != *at);
-        for (_, (shapes, _)) in self.cells.extract_if(.., |at, _| is_gone(at)) {
+        for (shapes, _) in self.cells.extract_if(|at, _| is_gone(at)) {
             shapes.group.remove();
         }
         for cell in &row.cells {
@@ -77,7 +76,7 @@ impl RowSvg {
                 continue;
             };
             let mut is_new = false;
-            let (shapes, drawn) = self.cells.entry(key(cell)).or_insert_with(|| {
+            let (shapes, drawn) = self.cells.get_or_insert_with(key(cell), || {
                 is_new = true;
                 let shapes = CellSvg::new(if cell.kind == Kind::Earlier {
                     &self.fixed

@@ -2,9 +2,8 @@
 //! the periods in which a node did not answer.
 
 use crate::modes::drawing::AbsenceReason;
-use raft_sim::{Instant, Micros, NodeId, Run, Settings, Tapes};
+use raft_sim::{Instant, Micros, NodeId, Run, Settings, SortedMap, Tapes};
 use raft_tape::{Chunk, Contact, Feed, FeedRequest, Place, TapeError};
-use std::collections::BTreeMap;
 
 /// After this many events, the page begins a new run, because tapes and checkpoints need memory.
 const EVENTS_MAX: usize = 400_000;
@@ -14,7 +13,7 @@ pub(crate) struct Reports {
     tapes: Tapes,
     /// The highest node number.
     nodes: u32,
-    cursors: BTreeMap<NodeId, TapeCursor>,
+    cursors: SortedMap<NodeId, TapeCursor>,
     absences: Vec<Absence>,
     /// The tapes are complete up to this time.
     now: Instant,
@@ -51,7 +50,7 @@ impl Reports {
         let nodes = feed.nodes.iter().map(|watched| watched.node.0).max();
         let mut news = Self {
             nodes: nodes.unwrap_or(1).clamp(1, Settings::NODES_MAX),
-            cursors: BTreeMap::new(),
+            cursors: SortedMap::new(),
             absences: Vec::new(),
             now: Instant::ZERO,
             events_max: EVENTS_MAX.max(2 * tapes.events()),

@@ -2,9 +2,10 @@
 
 use raft_sim::raft::{AppendSource, CommitReason};
 use raft_sim::{
-    AskReason, Event, EventKind, Index, LogId, LossReason, NodeId, PacketKind, Record, SubmissionId, Term,
+    AskReason, Event, EventKind, Index, LogId, LossReason, NodeId, PacketKind, Record, SortedMap,
+    SubmissionId, Term,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 const UNCONFIRMED_WRITES_MAX: usize = 32;
 const COMMITTING_TERMS_MAX: usize = 16;
@@ -28,7 +29,7 @@ pub(super) struct Logs {
     /// The latest request of a second client.
     second: Option<SubmissionId>,
     /// The last entry of each log, where it is known.
-    last: BTreeMap<NodeId, LogId>,
+    last: SortedMap<NodeId, LogId>,
     commit: Index,
     /// The term of the entry at `commit`.
     commit_term: Term,

@@ -6,9 +6,9 @@ use crate::topology::islands::groups;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
     Action, Event, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId, PacketKind, Record, Role,
-    Term,
+    SortedMap, Term,
 };
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 
 /// The number of commits to remember.
 const COMMITS_MAX: usize = 64;
@@ -35,7 +35,7 @@ pub(super) struct Network {
     /// Real nodes whose state is not known, because their tapes have a gap.
     unobserved: BTreeSet<NodeId>,
     cut: BTreeSet<(NodeId, NodeId)>,
-    leaders: BTreeMap<NodeId, Term>,
+    leaders: SortedMap<NodeId, Term>,
     /// The node that stopped most recently and the term in which it was leader. `None` if that node was not
     /// leader.
     stopped_leader: Option<(NodeId, Term)>,
@@ -43,11 +43,11 @@ pub(super) struct Network {
     /// The voters and the learners before the last membership change.
     before: [Vec<NodeId>; 2],
     /// The leader that last reported its commit index to each node.
-    reporters: BTreeMap<NodeId, NodeId>,
+    reporters: SortedMap<NodeId, NodeId>,
     /// The latest commits: the last committed entry, and when the first node committed it.
     commits: VecDeque<(Index, Instant)>,
     /// The index of the last entry on each node's disk.
-    durable: BTreeMap<NodeId, Index>,
+    durable: SortedMap<NodeId, Index>,
     /// The highest term that has had a leader.
     last_leader_term: Term,
     /// How often a node has found its leader since the latest action.

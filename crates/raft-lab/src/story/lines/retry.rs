@@ -6,13 +6,14 @@ use super::command::{Entry, texts::command};
 use super::network::Network;
 use super::{Line, LineContent, OPEN_LINES_MAX};
 use raft_sim::kv::ClientRequest;
-use raft_sim::{AskReason, Cluster, EventId, EventKind, Index, NodeId, PacketKind, Record, SubmissionId};
-use std::collections::BTreeMap;
+use raft_sim::{
+    AskReason, Cluster, EventId, EventKind, Index, NodeId, PacketKind, Record, SortedMap, SubmissionId,
+};
 use texts::{answered, failed, has_answer, repeated, retried};
 
 /// The commands that may still be retried, or committed again.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Retries(BTreeMap<SubmissionId, Attempts>);
+pub(super) struct Retries(SortedMap<SubmissionId, Attempts>);
 
 #[derive(Clone, Debug)]
 struct Attempts {
@@ -86,7 +87,7 @@ impl Retries {
         let Ok(request @ ClientRequest::Command(_)) = ClientRequest::parse(text) else {
             return;
         };
-        self.0.entry(*submission).or_insert_with(|| Attempts {
+        self.0.get_or_insert_with(*submission, || Attempts {
             name: command(Some(&request), text),
             node: *node,
             first_leader: None,

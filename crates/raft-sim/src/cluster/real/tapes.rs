@@ -350,7 +350,7 @@ impl MergedTapes {
             let is_end = |event: &RealEvent| matches!(event.what, RealEventKind::Ended);
             source.waiting.iter().position(is_end)
         };
-        let mut ends: BTreeMap<_, _> = self
+        let mut ends: crate::SortedMap<_, _> = self
             .node_tapes
             .iter()
             .filter_map(|(node, source)| {
@@ -373,7 +373,7 @@ impl MergedTapes {
                 *end = at.plus(Micros(1)).max(*end).min(*next);
             }
         }
-        for (node, (slot, at, _)) in ends {
+        for (&node, &(slot, at, _)) in ends.iter() {
             if let Some(source) = self.node_tapes.get_mut(&node) {
                 let end = &mut source.waiting[slot];
                 (end.at, end.happened) = (at, at);
