@@ -123,6 +123,7 @@ fn brief(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<String> {
     Some(match submission.state {
         SubmissionState::Waiting { entry } => match silence::lag(cluster, submission.node, *entry) {
             Some(lag) => lab_texts::lag(node_name(submission.node), lag),
+            None if cluster.is_edited() => texts::NOT_COMMITTED.to_owned(),
             None => texts::WAITS_FOR_MAJORITY.to_owned(),
         },
         SubmissionState::Done { answer, .. } if has_failed(answer) => answer_text(answer),
@@ -138,6 +139,7 @@ fn progress(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood
         SubmissionState::Travelling => (i18n::travelling(node, submission.attempts), Mood::Open),
         SubmissionState::Waiting { entry } => match silence::lag(cluster, submission.node, *entry) {
             Some(lag) => (lab_texts::entry_lags(entry.index.0, node, lag), Mood::Open),
+            None if cluster.is_edited() => (texts::NOT_COMMITTED.to_owned(), Mood::Open),
             None => (i18n::waiting(node, entry.index.0), Mood::Open),
         },
         SubmissionState::Registering => (i18n::REGISTERING.to_owned(), Mood::Open),

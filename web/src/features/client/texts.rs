@@ -9,6 +9,8 @@ pub const TO_LEADER: Text = Text::new("to: leader", "an: Leader");
 pub const TO_FOLLOWER: Text = Text::new("to: follower", "an: Follower");
 pub const KEEP_WRITING: Text = Text::new("keep writing", "weiter schreiben");
 pub const SEND: Text = Text::new("Send", "Senden");
+/// A rewritten rule may wait for something else than a majority.
+pub const NOT_COMMITTED: Text = Text::new("not committed yet", "noch nicht committet");
 pub const WAITS_FOR_MAJORITY: Text = Text::new("waiting for a majority", "wartet auf eine Mehrheit");
 
 pub fn to_node(node: Letter) -> String {

@@ -5,7 +5,7 @@ use crate::i18n;
 use crate::stage::scene::{ReplicaCount, Scene, recent_records, request_text};
 use crate::stage::texts;
 use raft_lab::story::entry;
-use raft_sim::edits::Name;
+use raft_sim::edits::{Name, RuleName};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
@@ -63,7 +63,7 @@ pub(crate) fn comparison(
             ours,
             ..
         } if candidate != voter && (theirs != ours) == unequal && theirs.index > Index::ZERO => {
-            Some(of_vote((candidate, theirs), (voter, ours), true))
+            of_vote(cluster, (candidate, theirs), (voter, ours), true)
         }
         _ => None,
     };
@@ -127,7 +127,7 @@ fn refusal(cluster: &Cluster, node: NodeId, event: &Event, is_election: bool) ->
             why: VoteRefusal::LogBehind { theirs, ours },
             ..
         } if is_election || cluster.leader().is_none() => {
-            Some(of_vote((candidate, theirs), (node, ours), false))
+            of_vote(cluster, (candidate, theirs), (node, ours), false)
         }
         _ => None,
     }
@@ -178,7 +178,16 @@ fn of_append(leader: NodeId, follower: NodeId, previous: LogId, found: Option<Te
     }
 }
 
-fn of_vote(candidate: (NodeId, LogId), voter: (NodeId, LogId), granted: bool) -> Comparison {
+/// Returns `None` once one of the logs has changed, because the words would no longer fit the picture.
+fn of_vote(
+    cluster: &Cluster,
+    candidate: (NodeId, LogId),
+    voter: (NodeId, LogId),
+    granted: bool,
+) -> Option<Comparison> {
+    let is_unchanged =
+        |(node, last): (NodeId, LogId)| cluster.node(node).is_some_and(|node| node.status.last == last);
+    (is_unchanged(candidate) && is_unchanged(voter)).then_some(())?;
     let (theirs, ours) = (candidate.1, voter.1);
     let (newer, older) = (theirs.term.max(ours.term).0, theirs.term.min(ours.term).0);
     let reason = match theirs.index.cmp(&ours.index) {
@@ -187,14 +196,14 @@ fn of_vote(candidate: (NodeId, LogId), voter: (NodeId, LogId), granted: bool) ->
         Ordering::Less => Some(texts::longer(node_name(voter.0))),
         Ordering::Equal => None,
     };
-    Comparison {
+    Some(Comparison {
         cells: [candidate, voter].map(|(node, last)| (node, last.index.0.max(1))),
         result: reason.map_or_else(
             || texts::SAME_LAST.into(),
             |reason| texts::vote_result(&reason, node_name(voter.0), granted),
         ),
         append: None,
-    }
+    })
 }
 
 /// The count that has just committed an entry, or else that of the latest leader with an entry to commit. A
@@ -239,7 +248,9 @@ pub(crate) fn count(
     };
     let done = done.filter(|done| !cluster.is_writing() || is_latest(done));
     done.or_else(|| {
-        let leader = cluster.leader()?;
+        // A rewritten rule may wait for something else than a majority.
+        let is_rewritten = cluster.edits().any(|edit| edit.rule() == RuleName::Commit);
+        let leader = cluster.leader().filter(|_| !is_rewritten)?;
         let leader = nodes.iter().find(|node| node.id == leader)?;
         let (term, last) = (leader.status.term, leader.status.last);
         let waiting =
