@@ -24,6 +24,7 @@ pub mod selection;
 pub mod conditions;
 pub mod scenes;
 pub mod story;
+pub mod strip;
 pub mod topology;
 
 // Language.

@@ -17,7 +17,7 @@ const CRATES: [(&str, &[&[&str]]); 2] = [
             &["modes"],
             &["parts", "saved"],
             LAB_PARTS,
-            &["story", "topology", "conditions", "scenes"],
+            &["story", "strip", "topology", "conditions", "scenes"],
             &["texts", "i18n", "format"],
         ],
     ),

@@ -1,0 +1,170 @@
+//! The strip: a run as a few panels of logs, like figure 8 of the paper.
+//!
+//! It is a function of the run, made with hindsight. A run that ends in harm is told from that harm: `departure` finds
+//! the decision that it needs, `scan` collects what happens to the entry or the votes, and `panels` groups that.
+
+mod departure;
+mod facts;
+pub mod logs;
+mod panels;
+mod scan;
+mod summary;
+#[cfg(test)]
+pub(crate) mod tests;
+mod texts;
+
+use crate::conditions::deviations::Deviations;
+use crate::i18n::{Language, language};
+use departure::departures;
+use facts::{Fact, Focus};
+use logs::Logs;
+use raft_sim::edits::{Finding, Harm};
+use raft_sim::{Action, EventId, Instant, Recording, Run};
+use scan::scan;
+
+/// A longer strip leaves out its earliest panels.
+const PANELS_MAX: usize = 8;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Strip {
+    pub title: String,
+    /// The rules that differ from the paper's, one in each line.
+    pub rules: Vec<String>,
+    pub panels: Vec<Panel>,
+    /// The number of earlier panels that are left out.
+    pub omitted: usize,
+    /// `None` for the summary of the run in sight.
+    pub recording: Option<Recording>,
+    /// `None` for a summary, and for the replay with the paper's rules.
+    pub harm: Option<Harm>,
+    pub language: Language,
+}
+
+/// A real moment of the run, and what has led to it since the panel before.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Panel {
+    /// The last event before the moment.
+    pub event: EventId,
+    pub at: Instant,
+    pub term: u64,
+    pub says: String,
+    /// The values that explain it. May be empty.
+    pub why: String,
+    /// The label of the panel in which the rules make the difference.
+    pub frame: Option<&'static str>,
+    /// The event in which a rewritten rule makes that difference.
+    pub decision: Option<EventId>,
+    pub logs: Logs,
+}
+
+impl Strip {
+    /// Explains the harm that rewritten rules or switches do in a run. Returns `None` if they do none.
+    pub fn of_harm(recording: &Recording) -> Option<Self> {
+        let (deviations, departures, beginning) = departures(recording)?;
+        let (harm, last) = harm_of(&beginning, &deviations)?;
+        let mut focus = Focus::on(&harm, last);
+        let departures = &departures[..departures.partition_point(|departure| departure.event <= last)];
+        focus.turn = departure::decisive(&beginning, departures, &harm);
+        let mut facts = scan(recording, &focus)?;
+        if !deviations.switches.is_empty() {
+            let fixed = departure::with_paper(&beginning, &deviations)?;
+            focus.last = EventId(u64::MAX);
+            mark_first_difference(&mut facts.list, &scan(&fixed, &focus)?.list);
+        }
+        facts.ending = texts::harm_note(&harm);
+        let (panels, omitted) = panels::of_facts(recording, facts, &focus)?;
+        Some(Self {
+            title: texts::harm_title(&harm),
+            rules: texts::rules(&deviations),
+            panels,
+            omitted,
+            recording: Some(recording.clone()),
+            harm: Some(harm),
+            language: language(),
+        })
+    }
+
+    /// Replays the same actions with the paper's rules. Returns `None` for a strip without a harm.
+    pub fn with_paper(&self) -> Option<Self> {
+        let (harmed, harm) = (self.recording.as_ref()?, self.harm.as_ref()?);
+        let (deviations, departures, beginning) = departures(harmed)?;
+        let mut recording = departure::with_paper(&beginning, &deviations)?;
+        if let Harm::Stuck { since } = harm {
+            recording = departure::until_next_commit(&recording, *since)?;
+        }
+        Harm::of(&recording).is_none().then_some(())?;
+        let mut focus = Focus::on(harm, EventId(u64::MAX));
+        let decisive = self.panels.iter().find_map(|panel| panel.decision);
+        focus.turn = decisive.and_then(|decisive| departure::parting(&departures, decisive));
+        let mut facts = scan(&recording, &focus)?;
+        facts.ending = texts::paper_note(harm, facts.is_confirmed);
+        let (panels, omitted) = panels::of_facts(&recording, facts, &focus)?;
+        Some(Self {
+            title: texts::paper_title(harm),
+            rules: texts::papers_rules(&deviations),
+            panels,
+            omitted,
+            recording: Some(recording),
+            harm: None,
+            language: language(),
+        })
+    }
+
+    /// Returns `true` if the panels are moments of this run. A summary is always made of the run in sight.
+    pub fn is_of(&self, run: &Run) -> bool {
+        self.recording.as_ref().is_none_or(|recording| {
+            let cluster = run.cluster();
+            !cluster.is_real()
+                && (cluster.settings(), cluster.seed()) == (&recording.settings, recording.seed)
+                && run.actions() == recording.actions
+                && self.panels.last().is_some_and(|last| last.at <= run.end())
+        })
+    }
+
+    /// The number of actions in the run, apart from the edits themselves.
+    pub fn actions(&self) -> usize {
+        let actions = self.recording.iter().flat_map(|recording| &recording.actions);
+        actions
+            .filter(|stamped| !matches!(stamped.action, Action::EditRule { .. }))
+            .count()
+    }
+
+    /// Tells any run: by its harm if it has one, and otherwise by its latest leaders.
+    pub fn of(run: &Run) -> Self {
+        let deviations = Deviations::of(run.cluster());
+        let may_harm = run.cluster().is_edited() || !deviations.is_empty();
+        let harmed = may_harm.then(|| Self::of_harm(&run.recording()));
+        harmed.flatten().unwrap_or_else(|| {
+            let (panels, omitted) = summary::panels(run);
+            Self {
+                title: texts::summary_title(run.timeline().broken.first().map(|(.., violation)| violation)),
+                rules: texts::rules(&deviations),
+                panels,
+                omitted,
+                recording: None,
+                harm: None,
+                language: language(),
+            }
+        })
+    }
+}
+
+/// Returns the harm, and the last event up to it. An edit is not blamed while a switch is off, and the reverse.
+fn harm_of(recording: &Recording, deviations: &Deviations) -> Option<(Harm, EventId)> {
+    match (deviations.edits.is_empty(), deviations.switches.is_empty()) {
+        (false, true) => Finding::of(recording).map(|finding| (finding.harm, finding.event)),
+        (true, false) => Harm::of(recording).map(|(harm, _, event)| (harm, event)),
+        _ => None,
+    }
+}
+
+/// A switch reports no decisions. Its panel is that of the first fact which the replay with the switch on lacks.
+fn mark_first_difference(facts: &mut [Fact], fixed: &[Fact]) {
+    let is_same = |one: &Fact, other: &Fact| one.words == other.words;
+    let first = (facts.iter_mut())
+        .find(|fact| !fact.kind.is_action() && !fixed.iter().any(|other| is_same(fact, other)));
+    if let Some(fact) = first {
+        fact.frame = Some(texts::SWITCH_MATTERS.now());
+        fact.note += &texts::not_with_switch(&fact.words);
+    }
+}

@@ -1,0 +1,95 @@
+//! The panels of any run: one for each of its latest leaders, at the end of that leader's time.
+//!
+//! The timeline knows the leaders and the actions, so only a short stretch before each panel is replayed.
+
+use super::facts::{Fact, Kind, of_action};
+use super::logs::{first_loss, views};
+use super::{PANELS_MAX, Panel, panels, texts};
+use raft_sim::{Cluster, EventId, Index, Instant, Observed, Reign, Run, Stamp};
+
+/// Of more actions in one panel, only the latest are told.
+const ACTIONS_MAX: usize = 4;
+/// The most entries at the end of a log that are searched for a committed one.
+const SEARCHED_MAX: usize = 2_000;
+
+/// Returns the panels, and the number of earlier ones that are left out.
+pub(super) fn panels(run: &Run) -> (Vec<Panel>, usize) {
+    let reigns = &run.timeline().reigns;
+    let omitted = reigns.len().saturating_sub(PANELS_MAX);
+    let (mut groups, mut clusters) = (Vec::new(), Vec::<Cluster>::new());
+    for position in omitted..reigns.len().max(1) {
+        let reign = reigns.get(position);
+        let from = reign
+            .filter(|_| position > 0)
+            .map_or(Instant::ZERO, |reign| reign.from);
+        let next = reigns.get(position + 1);
+        let until = next.map_or(run.end(), |next| Instant(next.from.0.saturating_sub(1)).max(from));
+        let cluster = cluster_at(run, until);
+        groups.push(facts(run, reign, (from, until), &cluster, clusters.last()));
+        clusters.push(cluster);
+    }
+    (panels::drawn(&groups, &clusters, None), omitted)
+}
+
+fn cluster_at(run: &Run, at: Instant) -> Cluster {
+    let mut copy = run.course_before(Stamp { at, after: 0 });
+    while !copy.is_at_end() && copy.next_at().is_some_and(|next| next <= at) && copy.step_event() {}
+    copy.cluster().clone()
+}
+
+fn facts(
+    run: &Run,
+    reign: Option<&Reign>,
+    (from, until): (Instant, Instant),
+    cluster: &Cluster,
+    before: Option<&Cluster>,
+) -> Vec<Fact> {
+    let fact = |kind, words| Fact::new(EventId::default(), kind, words);
+    let actions = run.actions();
+    let actions = &actions[actions.partition_point(|action| action.stamp.at < from)..];
+    let actions = &actions[..actions.partition_point(|action| action.stamp.at <= until)];
+    let (earlier, actions) = actions.split_at(actions.len().saturating_sub(ACTIONS_MAX));
+    let (mut facts, mut unsaid) = (Vec::new(), reign);
+    let mut tell_win = |facts: &mut Vec<Fact>, at: Instant| {
+        if let Some(reign) = unsaid.take_if(|reign| reign.from <= at) {
+            facts.push(fact(
+                Kind::Win(reign.term),
+                texts::wins(reign.leader, reign.term, None),
+            ));
+        }
+    };
+    for action in actions {
+        tell_win(&mut facts, action.stamp.at);
+        facts.extend(of_action(cluster, EventId::default(), &action.action));
+    }
+    tell_win(&mut facts, until);
+    if reign.is_none() {
+        facts.push(fact(Kind::Election, texts::no_leader()));
+    }
+    let mut note = texts::earlier_actions(earlier.len());
+    if let Some(reign) = reign {
+        note += &texts::has_committed(reign.leader, committed_by(reign, cluster));
+    }
+    for node in views(cluster) {
+        if let Some(index) = before.and_then(|before| first_loss(before, cluster, &node)) {
+            note += &texts::has_lost(node.id, index);
+        }
+    }
+    let mut violations = run.timeline().broken.iter();
+    if let Some((.., violation)) = violations.find(|(at, ..)| (from..=until).contains(at)) {
+        note += &texts::violated(violation);
+    }
+    if let Some(last) = facts.last_mut() {
+        last.note = note;
+    }
+    facts
+}
+
+/// Returns the last committed entry of a leader's own term that is still in its log.
+fn committed_by(reign: &Reign, cluster: &Cluster) -> Option<Index> {
+    let last = cluster.node(reign.leader)?.status.last.index.0;
+    let indices = (1..=last).rev().take(SEARCHED_MAX);
+    let mut entries = indices.map_while(|index| cluster.entry(reign.leader, Index(index)));
+    let found = entries.find(|entry| entry.committed_by_leader && entry.id.term == reign.term);
+    found.map(|entry| entry.id.index)
+}
