@@ -1037,16 +1037,21 @@ const AREAS: Record<string, Checks> = {
   },
 
   rewriting: {
-    "rewrite-invitation rule-prepared bet-loses-data rule-watch continue rule-share rule-restore": async ({ user, page }) => {
+    "rewrite-invitation rule-prepared bet-loses-data strip-compare strip-panel rule-strip rule-watch continue rule-share rule-restore": async ({ user, page }) => {
       await visit(page, "gallery");
       await user.press("rewrite-invitation");
       await user.press("rule-prepared", ":nth-child(2)");
       await user.press("bet-loses-data");
       await expect(page.locator('[data-verdict="unsafe"]')).toContainText("You win your bet", { timeout: 50_000 });
+      await user.press("strip-compare");
+      await says(page, '[data-dialog="strip"]', "no term has two leaders");
+      await user.press("strip-compare");
+      await user.press("strip-panel", ":is(li:last-child *)");
+      await says(page, "[data-caption]", "two leaders in one term");
+      await user.press("rule-strip");
       await user.press("rule-watch");
       await expect(page.locator('[data-command="continue"]')).toBeVisible({ timeout: 50_000 });
       await user.press("continue");
-      await says(page, "[data-caption]", "two leaders in one term");
       await user.press("rule-share");
       await closeDialog(page);
       await user.press("rule-restore");
@@ -1090,6 +1095,8 @@ const AREAS: Record<string, Checks> = {
       await user.press("find-begin");
       await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
       await user.press("find-open");
+      await says(page, "[data-framed]", "With the switch on, this does not happen");
+      await closeDialog(page);
       await shows(page, '[data-laws-broken]:not([data-laws-broken="0"])');
     },
     "card-find card-cancel card-open": async ({ user, page }) => {
@@ -1214,6 +1221,8 @@ const ELSEWHERE: Record<string, string> = {
   act: "live.spec.ts",
   "to-incident": "live.spec.ts",
   "take-version": "offline.spec.ts",
+  summary: "strip.spec.ts",
+  "strip-save": "strip.spec.ts",
   remedy: "stories.spec.ts",
   "take-off": "stories.spec.ts",
   // Hidden: `open` presses it.

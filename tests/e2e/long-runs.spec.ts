@@ -44,12 +44,13 @@ async function whyTimes(lab: Lab): Promise<number[]> {
 }
 
 /** Opens a run of five nodes with evenly spaced commands, and goes to its end. Returns the thread time that opening takes. */
-async function openRun(lab: Lab, minutes: number, commandsPerSecond: number): Promise<number> {
+async function openRun(lab: Lab, minutes: number, commandsPerSecond: number | "keep writing"): Promise<number> {
   const broken = JSON.parse(await readFile(new URL("broken.json", import.meta.url), "utf8"));
   const submit = (at: number) => ({ stamp: { at, after: 0 }, action: { do: "submit", node: 2, command: `set ${at % 100}` } });
-  const step = Math.floor(1_000_000 / commandsPerSecond);
+  const step = Math.floor(1_000_000 / (commandsPerSecond === "keep writing" ? 1 : commandsPerSecond));
   const count = Math.floor((minutes * MINUTE - 1_000_000) / step);
-  const actions = Array.from({ length: count }, (_, number) => submit(600_007 + step * number));
+  const writing = { stamp: { at: 600_007, after: 0 }, action: { do: "keep_writing", pause: 1_000 } };
+  const actions = commandsPerSecond === "keep writing" ? [writing] : Array.from({ length: count }, (_, number) => submit(600_007 + step * number));
   const settings = { ...broken.settings, pre_vote: true, check_quorum: true, rules: {} };
   // Another core version, so that no fingerprint is needed. B soon becomes leader of this run, and stays leader.
   const recording = { ...broken, core: 0, settings, seed: "000000000000026f", actions, end: { at: minutes * MINUTE, after: 0 } };
@@ -133,4 +134,15 @@ test("the story's times stay clear of its sentences after 1,000 s", async ({ lab
   await page.keyboard.press("End");
   const time = page.locator(".story-time", { hasText: /^1200\./ }).first();
   expect(await time.evaluate((time) => time.scrollWidth - time.clientWidth)).toBe(0);
+});
+
+test("the summary of 10,000 writes replays only a small part of the run @chromium @measure", async ({ lab, page }) => {
+  test.setTimeout(120_000);
+  const whole = await openRun(lab, 10, "keep writing");
+  const summary = await threadTime(page, async () => {
+    await lab.choose("summary");
+    await expect(page.locator("[data-strip-panel]")).toContainText(/committed up to entry \d{5}/);
+  });
+  console.log(`opening: ${whole.toFixed(0)} ms; summary: ${summary.toFixed(0)} ms`);
+  expect(summary).toBeLessThan(whole / 3);
 });

@@ -31,8 +31,18 @@ test("rules", async ({ lab, page }) => {
   await page.getByRole("button", { name: "Why not just elect the longest log?" }).click();
   await lab.command("bet-works").click();
   await expect(page.locator("[data-verdict]")).toContainText("Your Raft loses a confirmed write.", { timeout: 90_000 });
+  await page.keyboard.press("Escape");
   await lab.pause();
   await save(page, "rules", await figure(page, '[data-rule="vote"]'));
+});
+
+test("strip", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1280, height: 620 });
+  await page.goto("./?seed=2a#rules/commit");
+  await page.getByRole("button", { name: "Why not commit entries of older terms, too?" }).click();
+  await lab.command("bet-loses-data").click();
+  await expect(page.locator("[data-framed]")).toBeVisible({ timeout: 90_000 });
+  await save(page, "strip", await figure(page, ".strip"));
 });
 
 test("logs", async ({ lab, page }) => {

@@ -32,18 +32,19 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     await expect(verdict(page), "nothing before the bet").toHaveCount(0);
     await lab.command("bet-works").click();
     await expect(verdict(page)).toContainText("Your Raft loses a confirmed write. You lose your bet.", SEARCH);
+    const sentences = await page.locator("[data-strip-panel] .strip-says").allTextContents();
+    await expect(page.locator("[data-framed]")).toContainText("The paper’s rule would refuse");
     await lab.command("rule-watch").click();
 
-    await expect(lab.command("continue")).toBeVisible(SEARCH);
-    await expect(caption(page)).toContainText(/by your rule\.The paper’s rule/);
-    await lab.expectPaused();
-    await look("departure");
-    for (let stops = 0; stops < 2 && (await lab.command("continue").isVisible()); stops++) {
+    for (const sentence of sentences.slice(0, -1)) {
+      await expect(lab.command("continue")).toBeVisible(SEARCH);
+      await expect(caption(page)).toContainText(sentence);
+      await lab.expectPaused();
+      if (sentence === sentences.at(-2)) await look("panel");
       await lab.command("continue").click();
-      await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
-      await expect(page.locator(".app")).toHaveAttribute("data-playing", "false", SEARCH);
+      await expect(caption(page)).not.toContainText(sentence);
     }
-    await expect(caption(page)).toContainText("Your Raft loses a confirmed write.");
+    await expect(caption(page)).toContainText("Your Raft loses a confirmed write: ", SEARCH);
     await expect(page.locator("#stage")).toContainText(/\w=\d is lost/);
     await look("harm");
 
@@ -112,8 +113,29 @@ test("a search shows its progress and can be cancelled, and a safe rule is not c
   await lab.command("rule-test").click();
   await lab.command("bet-gets-stuck").click();
   await expect(verdict(page)).toContainText(/runs: [1-9]|No failure/, SEARCH);
-  await expect(verdict(page)).toContainText(/^No failure in [\d,]+ runs\. You lose your bet\..* no proof/, SEARCH);
+  await expect(verdict(page)).toContainText(/^No failure in [\d,]+ runs\. Your bet is still open\..* no proof/, SEARCH);
+  await expect(page.locator("[data-read-as]")).toContainText("rf.log[N].Term");
+  await expect(page.locator(".clauses")).toContainText("log[N].term == currentTerm");
+
+  // The search goes on, but only while its verdict is in sight.
+  await expect(page.locator("[data-searching]")).toBeVisible();
+  await lab.panel("feed");
   await expect.poll(() => page.workers().length).toBe(0);
+  await lab.panel("rules");
+  await expect.poll(() => page.workers().length).toBeGreaterThan(0);
   await page.reload();
   await expect(page.locator("[data-rewritten]")).toContainText("Commit as leader");
+});
+
+test("a name that could mean two things gets a question, and the draft survives a reload", async ({ lab, page }) => {
+  await lab.open({ seed: "2a" });
+  await lab.panel("rules");
+  await type(lab, "commit", "n > nodes / 2");
+  await expect(page.locator("#rule-mistake")).toContainText(/“copies”.*\?/);
+  await page.reload();
+  await lab.panel("rules");
+  await expect(page.locator('[data-field="rule-text"]')).toHaveValue("n > nodes / 2");
+  await lab.command("rule-cancel").click();
+  await type(lab, "new-term", "msg.term > self.term");
+  await expect(page.locator("[data-notice]")).toContainText("That is the paper’s rule.");
 });

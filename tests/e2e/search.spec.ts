@@ -51,6 +51,8 @@ test("a search with a disabled rule finds a broken law, and the page names both"
   await seek(lab, "any-law", "vote_checks_log");
   await expect(state(lab)).toHaveAttribute("data-find", "found", { timeout: 50_000 });
   await lab.command("find-open").click();
+  await expect(page.locator('[data-dialog="strip"]')).toContainText(/^Your Raft (loses|applies).*Switched off: a node votes only/);
+  await page.keyboard.press("Escape");
   await expect(page.locator(".rule-off")).toContainText("a node votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1)");
   await lab.command("tab-laws").click();
   await expect(page.locator('[data-law][data-state="broken"]').first()).toBeVisible();

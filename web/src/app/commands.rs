@@ -107,6 +107,7 @@ impl App {
             }
             Command::Settings => layout.show(Panel::Settings),
             Command::Rules => layout.show(Panel::Rules),
+            Command::Summary => return self.panels.strip.summarise(lab),
             Command::Metrics => layout.toggle(Panel::Metrics),
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),

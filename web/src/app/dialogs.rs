@@ -16,6 +16,7 @@ use crate::features::settings::state as settings;
 use crate::features::share::moments;
 use crate::features::share::texts as share_texts;
 use crate::features::share::view::share;
+use crate::features::strip::state as strip;
 use crate::features::tour::glossary::glossary;
 use crate::features::tour::lesson::errors_view;
 use crate::features::tour::recap::recap;
@@ -40,10 +41,18 @@ impl App {
         let onclose = page.onclose();
         let onchoose = page.on(|command| Request::Choose(Choice::Command(command)));
         match overlay {
-            Overlay::Find => html! {
-                <Find search={self.panels.search.clone()} deviations={self.shown.invariants.deviations.clone()} {onclose}
-                      onopen={link.batch_callback(|(recording, event)| vec![Msg::Request(Request::ShowAll), Msg::Request(Request::OpenRun(Box::new(recording), Some(event)))])} />
-            },
+            Overlay::Find => {
+                let onopen = link.batch_callback(|(recording, event)| {
+                    let open = Request::OpenRun(Box::new(recording), Some(event));
+                    vec![
+                        Msg::Request(Request::ShowAll),
+                        Msg::Request(open),
+                        Msg::Strip(strip::Msg::Found),
+                    ]
+                });
+                html! { <Find search={self.panels.search.clone()} deviations={self.shown.invariants.deviations.clone()} {onclose} {onopen} /> }
+            }
+            Overlay::Strip => self.panels.strip.view(page, &link.callback(Msg::Strip)),
             Overlay::Share => {
                 let branches = self.lab.branches();
                 let branch = branches.name(branches.current());

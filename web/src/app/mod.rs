@@ -46,6 +46,7 @@ use crate::features::share::import::{self, Import};
 use crate::features::side_panel;
 use crate::features::spacetime::state::{self as spacetime, DiagramPanel};
 use crate::features::story::narration::Narrator;
+use crate::features::strip::state::{self as strip, StripPage};
 use crate::features::timeline::state as timeline;
 use crate::features::tour::state::{self as tour, Tour};
 use crate::features::why::state::{self as why, Why};
@@ -80,6 +81,7 @@ pub enum Msg {
     Settings(settings::Msg),
     SidePanel(side_panel::Msg),
     Spacetime(spacetime::Msg),
+    Strip(strip::Msg),
     Timeline(timeline::Msg),
     Tour(tour::Msg),
     Why(why::Msg),
@@ -134,6 +136,7 @@ struct Panels {
     why: Why,
     logs: Editor,
     rules: RulesPanel,
+    strip: StripPage,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -178,6 +181,7 @@ impl Component for App {
                 why: Why::new(link.callback(Msg::Why)),
                 logs: Editor::default(),
                 rules: RulesPanel::new(link.callback(Msg::Rules)),
+                strip: StripPage::default(),
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),
@@ -220,6 +224,9 @@ impl Component for App {
             self.layout.close_panel();
         }
         self.controls.comparison.schedule_search_step(&self.lab);
+        self.panels
+            .rules
+            .follow_sight(&self.lab, &self.layout, self.frames.visible);
         if self.live.is_watching() {
             let visibility = self.visibility();
             self.live.flush_and_poll(&mut self.lab, visibility);

@@ -4,7 +4,7 @@ use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
-use crate::features::layout::is_compact;
+use crate::features::layout::{Overlay, is_compact};
 use crate::features::live::state as live;
 use crate::features::members::state as members;
 use crate::features::request::{Reply, Request};
@@ -81,6 +81,7 @@ impl App {
             Msg::Popovers(msg) => controls.popovers.update(msg, lab, layout),
             Msg::Rules(msg) => panels.rules.update(msg, lab, runs),
             Msg::Settings(msg) => settings::update(msg, lab, runs),
+            Msg::Strip(msg) => panels.strip.update(msg, lab, runs),
             Msg::Tour(msg) => lessons.tour.update(msg, lab, runs, layout.overlay.is_some()),
             Msg::Why(msg) => panels.why.update(msg, lab, &mut panels.diagram, layout),
             Msg::Preferences(msg) => {
@@ -185,6 +186,7 @@ impl App {
             }
             Request::Show(panel) => layout.show(panel),
             Request::Open(overlay) => layout.overlay = Some(overlay),
+            Request::ShowStrip(strip, remark) => return self.panels.strip.open(strip, remark),
             Request::CloseOverlay => layout.overlay = None,
             Request::RevealStage => layout.reveal_stage(),
             Request::CancelOverlay => self.cancel_overlay(),
@@ -229,6 +231,7 @@ impl App {
         self.stage = Stage::new();
         self.listeners.stage_size = None;
         self.panels.rules.discard_texts();
+        self.layout.overlay.take_if(|overlay| *overlay == Overlay::Strip);
         self.lab.change(|parts, _| parts.narration.discard_texts());
     }
 }

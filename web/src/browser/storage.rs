@@ -13,6 +13,7 @@ const SPEED_KEY: &str = "raftarium.speed";
 const SINGLE_KEYS_KEY: &str = "raftarium.letters";
 const NARRATION_KEY: &str = "raftarium.narration";
 const VIEW_KEY: &str = "raftarium.view";
+const RULE_DRAFT_KEY: &str = "raftarium.rule-draft";
 /// Storage key of the run that net.js asks the page to reopen after a crash.
 const REOPEN_KEY: &str = "raftarium.reopen";
 
@@ -59,6 +60,15 @@ pub fn save_theme(theme: Option<&str>) {
 /// Saves the language. theme.js reads it before the page is drawn.
 pub fn save_language(language: &str) {
     write(LANGUAGE_KEY, Some(language));
+}
+
+/// Returns the rule that was being typed.
+pub fn rule_draft() -> Option<String> {
+    read(RULE_DRAFT_KEY)
+}
+
+pub fn save_rule_draft(draft: Option<&str>) {
+    write(RULE_DRAFT_KEY, draft);
 }
 
 pub fn speed() -> Option<String> {

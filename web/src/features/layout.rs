@@ -71,6 +71,8 @@ pub enum Overlay {
     Challenges,
     /// The gallery, optionally opened at a card.
     Gallery(Option<String>),
+    /// A run as a few panels.
+    Strip,
     /// A trace from `raftarium check`.
     Trace(Rc<Trace>, TraceLabels),
 }

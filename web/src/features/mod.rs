@@ -40,6 +40,7 @@ pub mod share;
 pub mod side_panel;
 pub mod spacetime;
 pub mod story;
+pub mod strip;
 pub mod table;
 pub mod timeline;
 pub mod tour;

@@ -6,8 +6,10 @@ use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
 use raft_lab::story::why::Question;
+use raft_lab::strip::Strip;
 use raft_lessons::LessonLink;
 use raft_sim::{Action, EventId, NodeId, Recording};
+use std::rc::Rc;
 use web_sys::Blob;
 
 #[derive(Debug)]
@@ -38,6 +40,8 @@ pub enum Request {
     /// Show a panel: as a tab, or on a phone as a sheet.
     Show(Panel),
     Open(Overlay),
+    /// Show a strip, with a remark below its title.
+    ShowStrip(Rc<Strip>, String),
     CloseOverlay,
     /// Close the dialog and the sheet, so that nothing hides the stage.
     RevealStage,

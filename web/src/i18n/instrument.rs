@@ -132,6 +132,7 @@ pub const SITUATIONS: Text = Text::new("Situations", "Situationen");
 pub const BROKEN_INVARIANTS: Text = Text::new("Broken invariants", "Verletzte Invarianten");
 pub const FIND_BEGIN: Text = Text::new("Search", "Suchen");
 pub const FIND_ANOTHER: Text = Text::new("Find another run", "Weitersuchen");
+pub const WATCH: Text = Text::new("Watch", "Ansehen");
 pub const CONTINUE: Text = Text::new("Continue", "Weiter");
 pub const CANCEL: Text = Text::new("Cancel", "Abbrechen");
 pub const OPEN_FOUND_RUN: Text = Text::new("Open", "Öffnen");

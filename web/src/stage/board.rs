@@ -10,6 +10,7 @@ pub(crate) mod grid;
 mod lag;
 mod loss;
 mod motion;
+pub(crate) mod panel;
 mod progress;
 mod remarks;
 mod row;

@@ -15,6 +15,8 @@ use raft_lessons::Sign;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;
 
+pub(crate) const CROWN_PATH: &str = "M-11 0l-3.5 -11.5l8 5l6.5 -8.5l6.5 8.5l8 -5l-3.5 11.5z";
+
 pub(crate) struct NodeSvg {
     group: Element,
     timer: Element,
@@ -77,11 +79,7 @@ impl NodeSvg {
         let timer = add(&timer_group, "circle", "");
         set(&timer, "pathLength", "1000");
         let crown = make("path", "crown");
-        set(
-            &crown,
-            "d",
-            "M-11 0l-3.5 -11.5l8 5l6.5 -8.5l6.5 8.5l8 -5l-3.5 11.5z",
-        );
+        set(&crown, "d", CROWN_PATH);
         let bars = make("path", "bars");
         set(&bars, "d", "M-6 -7h4v14h-4zM2 -7h4v14h-4z");
         let breaks = make("path", "breaks");

@@ -1,6 +1,7 @@
 //! Widgets and formatting that several features share.
 
 pub mod blur;
+pub mod cards_page;
 pub mod dialogs;
 pub mod focus;
 pub mod geometry;

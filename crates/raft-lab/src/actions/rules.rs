@@ -3,7 +3,7 @@
 use crate::Lab;
 use crate::actions::replay::replay_with;
 use crate::conditions::deviations::Deviations;
-use crate::conditions::edit_action;
+use crate::conditions::{edit_action, texts};
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::mutants::Mutant;
 
@@ -26,11 +26,14 @@ pub fn rewrite(lab: &mut Lab, edit: &Expression) {
     }
     let mut others = Deviations::of(lab.cluster());
     others.edits.retain(|other| other.rule() != edit.rule());
-    if !others.switches.is_empty() || lab.modes().rewritten.finding(lab.history()).is_some() {
+    if !others.switches.is_empty() || lab.modes().rewritten.strip(lab.history()).is_some() {
         begin_with_edits(lab, &others);
     }
     if !current(lab, edit.rule()).is_same_as(edit) {
         lab.act(edit_action(edit));
+    }
+    if !others.switches.is_empty() {
+        lab.notify(texts::SWITCHES_ON_AGAIN);
     }
 }
 

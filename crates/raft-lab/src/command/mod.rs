@@ -140,6 +140,8 @@ pub enum Command {
     Invariants,
     Spacetime,
     AllEvents,
+    /// Show the run as a strip.
+    Summary,
     Metrics,
     SaveMetrics,
     Legend,

@@ -158,7 +158,7 @@ pub struct Modes {
 enum Origin {
     RealCluster,
     Table,
-    /// The search for the harm of rewritten rules.
+    /// The search for the harm of rewritten rules, or of a switch.
     Search,
     Opening,
     User,
@@ -188,7 +188,7 @@ impl Modes {
     fn origin(&self, history: &History) -> Origin {
         let is_real = self.real.directs(history);
         let is_table = given::origin(history).is_some();
-        let is_found = self.rewritten.finding(history).is_some();
+        let is_found = self.rewritten.strip(history).is_some();
         match (is_real, is_table, is_found) {
             // Until the first report of a running cluster has arrived, the earlier run is still in sight.
             (true, _, _) => Origin::RealCluster,
@@ -218,6 +218,7 @@ impl Modes {
             self.rewritten.judge(parts.history.run());
             self.failing = Failing::default();
         }
+        self.rewritten.follow_language();
         self.lesson.take_if(|_| !parts.history.is_in_lesson());
         self.real.follow(parts);
         if raft_sim::show_node_labels(parts.history.cluster().given()) {

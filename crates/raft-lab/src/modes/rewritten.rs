@@ -1,4 +1,4 @@
-//! A run that shows the harm of rewritten rules. It waits where they decide differently, and ends at the harm.
+//! A run that shows the harm of rewritten rules or of a switch. It waits at each panel of its strip, and ends at the harm.
 
 #[cfg(test)]
 mod tests;
@@ -15,132 +15,161 @@ use crate::playback::pace::NoScript;
 use crate::say;
 use crate::story::caption::Caption;
 use crate::story::entry::{command_text, short};
-use raft_sim::edits::{Finding, Harm};
-use raft_sim::{Action, Cluster, Event, EventId, EventKind, Instant, Micros, Observed, Run, story};
+use crate::strip::{Panel, Strip};
+use raft_sim::edits::Harm;
+use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, Observed, Recording, Run};
+use std::rc::Rc;
 
-/// A later decision gets a stop of its own only after this time, so that two voters do not make two stops.
-const STOPS_APART_MIN: Micros = Micros::from_millis(10);
-/// How long before its first fault or stop a run begins to play. Its first election is nothing new.
+/// How long before its first fault or panel a run begins to play. Its first election is nothing new.
 const LEAD_IN: Micros = Micros::from_millis(30);
+/// A longer sentence goes into the caption's small line, so that it does not cover the stage.
+const LARGE_CHARS_MAX: usize = 52;
 
 #[derive(Debug, Default)]
 pub struct Rewritten {
-    finding: Option<Finding>,
+    strip: Option<Rc<Strip>>,
 }
 
 impl Rewritten {
-    /// Judges the run that has just come into sight, which may be from a link. Only a run that begins with an edit
-    /// is told in this way; one that the user edits on the way stays free play. So does one with a switch off, which
-    /// may be the cause of the harm.
+    /// Judges the run that has just come into sight, which may be from a link. It is told in this way if it begins with
+    /// an edit, or if a switch is off and it ends at the harm. A run that the user changes on the way stays free play.
     pub(crate) fn judge(&mut self, run: &Run) {
-        let begins_with_edit = (run.actions().first()).is_some_and(|first| {
-            first.stamp.at == Instant::ZERO && matches!(first.action, Action::EditRule { .. })
-        });
-        let has_only_edits = Deviations::of(run.cluster()).switches.is_empty();
-        let recording =
-            (begins_with_edit && has_only_edits && !run.cluster().is_real()).then(|| run.recording());
-        self.finding = recording.and_then(|recording| Finding::of(&recording));
+        let begins_with_edit = (run.actions().first())
+            .is_some_and(|first| first.stamp.at == Instant::ZERO && is_edit(&first.action));
+        let has_switch = !Deviations::of(run.cluster()).switches.is_empty();
+        let is_worth_judging = (begins_with_edit || has_switch) && !run.cluster().is_real();
+        let strip = is_worth_judging
+            .then(|| Strip::of_harm(&run.recording()))
+            .flatten();
+        let ends_at_harm = |strip: &Strip| strip.panels.last().is_some_and(|last| last.at == run.end());
+        self.strip = strip
+            .filter(|strip| begins_with_edit || ends_at_harm(strip))
+            .map(Rc::new);
     }
 
-    /// Returns the harm of the run in sight, unless the user has acted in it.
-    pub fn finding(&self, history: &History) -> Option<&Finding> {
-        self.finding
-            .as_ref()
-            .filter(|finding| history.has_run_of(&finding.recording))
-    }
-
-    /// Shows the run of a finding, paused before the first thing that matters.
-    pub fn open(&self, parts: &mut Parts, finding: &Finding) {
-        if self.finding(&parts.history) != Some(finding) {
-            let Ok(mut run) = Run::open(&finding.recording) else {
-                return;
-            };
-            // The timeline then has the whole run.
-            run.advance_to(finding.at);
-            parts.start_run(run);
-            parts.history.rename_current(&say!("Your Raft", "Dein Raft"));
+    /// Writes the strip again after a change of language.
+    pub(crate) fn follow_language(&mut self) {
+        if let Some(strip) = self.strip.as_ref().filter(|strip| strip.language != language()) {
+            self.strip = strip.recording.as_ref().and_then(Strip::of_harm).map(Rc::new);
         }
-        let mut faults = finding
-            .recording
+    }
+
+    /// Returns the strip of the run in sight, unless the user has acted in it.
+    pub fn strip(&self, history: &History) -> Option<&Rc<Strip>> {
+        self.strip.as_ref().filter(|strip| strip.is_of(history.run()))
+    }
+
+    /// Shows the run of a strip, paused before the first thing that matters.
+    pub fn open(parts: &mut Parts, strip: &Strip) {
+        let Some(recording) = &strip.recording else {
+            return;
+        };
+        if !strip.is_of(parts.history.run()) {
+            start(parts, recording, strip);
+        }
+        let faults = recording
             .actions
             .iter()
-            .filter(|stamped| !matches!(stamped.action, Action::EditRule { .. }));
-        let first = faults
-            .next()
-            .map_or(finding.at, |fault| fault.stamp.at)
-            .min(finding.departures[0].1);
+            .filter(|stamped| !is_edit(&stamped.action));
+        let moments = faults
+            .map(|fault| fault.stamp.at)
+            .chain(strip.panels.first().map(|panel| panel.at));
+        let first = moments.min().unwrap_or_default();
         parts.history.seek(Instant(first.0.saturating_sub(LEAD_IN.0)));
         parts.playback.play(false);
         parts.narration.dismiss();
     }
 
-    fn stops(&self) -> impl Iterator<Item = (EventId, Instant)> {
-        self.finding.iter().flat_map(|finding| {
-            let [first, last] = finding.departures;
-            let is_news = finding.harm.is_unsafe() && last.1.since(first.1) >= STOPS_APART_MIN;
-            [first]
-                .into_iter()
-                .chain(is_news.then_some(last))
-                .filter(|(_, at)| *at < finding.at)
-        })
+    fn panels(&self) -> &[Panel] {
+        self.strip.as_ref().map_or(&[], |strip| &strip.panels)
     }
+
+    /// Returns the strip if the run is at its last panel.
+    fn at_harm(&self, cluster: &Cluster) -> Option<&Strip> {
+        self.panels()
+            .last()
+            .filter(|last| is_at(last, cluster))
+            .and(self.strip.as_deref())
+    }
+}
+
+fn start(parts: &mut Parts, recording: &Recording, strip: &Strip) -> Option<()> {
+    let mut run = Run::open(recording).ok()?;
+    // The timeline then has the whole run.
+    run.advance_to(strip.panels.last()?.at);
+    parts.start_run(run);
+    parts.history.rename_current(&match strip.harm {
+        Some(_) => say!("Your Raft", "Dein Raft"),
+        None => say!("The paper’s Raft", "Das Raft des Papers"),
+    });
+    Some(())
+}
+
+const fn is_edit(action: &Action) -> bool {
+    matches!(action, Action::EditRule { .. })
+}
+
+fn is_at(panel: &Panel, cluster: &Cluster) -> bool {
+    cluster.now() == panel.at
+        && cluster
+            .journal()
+            .last()
+            .is_some_and(|last| last.id == panel.event)
 }
 
 impl Mode for Rewritten {
     fn play(&mut self, parts: &mut Parts, frame: Frame) {
-        let ends = self
-            .stops()
-            .map(|(_, at)| at)
-            .chain(self.finding.as_ref().map(|finding| finding.at));
-        let next = ends.filter(|at| *at > parts.history.now()).min();
-        play_paced(parts, &mut NoScript, frame, next);
+        let played = parts.history.cluster().journal().end();
+        let next = self.panels().iter().find(|panel| panel.event >= played);
+        if next.is_none_or(|panel| panel.at > parts.history.now()) {
+            play_paced(parts, &mut NoScript, frame, next.map(|panel| panel.at));
+        }
+        // A fault often follows in the same instant, and belongs to the next panel.
+        if let Some(panel) = next.filter(|panel| panel.at <= parts.history.now()) {
+            parts.history.run_mut().seek_event(panel.event);
+            parts.playback.play(false);
+        }
     }
 
     fn caption(&self, history: &History, story: Caption) -> Caption {
-        let (cluster, now) = (history.cluster(), history.now());
-        if let Some(finding) = self
-            .finding
-            .as_ref()
-            .filter(|finding| is_at_harm(finding, cluster))
-        {
-            let last = cluster.violations().last().map(|(event, _)| event);
-            // A decision that does its harm at once has had no stop of its own.
-            let decision = cluster
-                .journal()
-                .get(finding.departures[1].0)
-                .filter(|_| self.stops().next().is_none());
-            let decision = decision.map(|record| crate::i18n::describe(record).title() + ". ");
-            return Caption {
-                says: story::verdict(language(), &finding.harm).to_owned() + ".",
-                why: decision.unwrap_or_default() + &story::harm_says(language(), &finding.harm) + ".",
-                event: Some(finding.departures[1].0),
-                explained: last.filter(|_| finding.harm.is_unsafe()),
-                ..Caption::default()
-            };
-        }
-        let stop = self.stops().find(|(_, at)| *at == now);
-        let Some(record) = stop.and_then(|(event, _)| cluster.journal().get(event)) else {
+        let cluster = history.cluster();
+        let Some(panel) = self.panels().iter().find(|panel| is_at(panel, cluster)) else {
             return story;
         };
-        let EventKind::Node(Event::RuleDecided(decision)) = &record.what else {
-            return story;
+        let decided = panel.decision.and_then(|event| cluster.journal().get(event));
+        let by_paper = match decided.map(|record| &record.what) {
+            Some(EventKind::Node(Event::RuleDecided(decision))) => {
+                with_capital(&raft_sim::story::paper_says(language(), decision)) + "."
+            }
+            _ => String::new(),
         };
+        let (term, harm) = (panel.term, self.at_harm(cluster));
+        let heading = match (harm, panel.frame) {
+            (Some(strip), _) => Some(strip.title.clone()),
+            _ if panel.says.chars().count() <= LARGE_CHARS_MAX => None,
+            (None, Some(frame)) => Some(say!("Term {term}: {frame}.", "Term {term}: {frame}.")),
+            (None, None) => Some(say!("In term {term}:", "In Term {term}:")),
+        };
+        let (says, why) = match heading {
+            Some(heading) => (
+                heading,
+                format!("{} {by_paper}", panel.says).trim_end().to_owned(),
+            ),
+            None => (panel.says.clone(), by_paper),
+        };
+        let violation = harm.and(cluster.violations().last()).map(|(event, _)| event);
         Caption {
-            says: crate::i18n::describe(record).title() + ".",
-            why: with_capital(&story::paper_says(language(), decision)) + ".",
-            event: Some(record.id),
-            explained: Some(record.id),
-            waits: true,
+            says,
+            why,
+            event: panel.decision.or(story.event),
+            explained: violation.or(panel.decision),
+            waits: harm.is_none(),
             ..Caption::default()
         }
     }
 
     fn focus(&self, cluster: &Cluster) -> Focus {
-        let harm = self
-            .finding
-            .as_ref()
-            .filter(|finding| is_at_harm(finding, cluster));
-        let (text, nodes, index) = match harm.map(|finding| &finding.harm) {
+        let (text, nodes, index) = match self.at_harm(cluster).and_then(|strip| strip.harm.as_ref()) {
             Some(Harm::LostWrite {
                 command,
                 entry,
@@ -183,8 +212,4 @@ impl Mode for Rewritten {
         });
         focus
     }
-}
-
-fn is_at_harm(finding: &Finding, cluster: &Cluster) -> bool {
-    cluster.now() == finding.at && cluster.journal().end() > finding.event
 }

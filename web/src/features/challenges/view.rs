@@ -3,9 +3,9 @@
 use crate::browser::address;
 use crate::features::challenges::content::Difficulty;
 use crate::features::challenges::texts as words;
-use crate::features::gallery::page::CardsPage;
 use crate::features::tour::view::invitations;
 use crate::i18n::language;
+use crate::ui::cards_page::CardsPage;
 use crate::ui::icons::Icon;
 use raft_lab::modes::challenge::{self, CHALLENGES};
 use raft_lessons::Challenge;

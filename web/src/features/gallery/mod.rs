@@ -2,7 +2,6 @@
 
 pub mod drawing;
 pub mod made;
-pub mod page;
 pub mod picture;
 pub mod state;
 pub mod texts;

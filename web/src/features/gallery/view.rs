@@ -2,13 +2,13 @@
 
 use crate::features::gallery::drawing::drawing;
 use crate::features::gallery::made::{made, use_pictures};
-use crate::features::gallery::page::CardsPage;
 use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
 use crate::features::rules::view as rules;
 use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n::{self, Text};
+use crate::ui::cards_page::CardsPage;
 use crate::ui::dialogs::Dialog;
 use raft_lab::Lab;
 use raft_lab::format::with_capital;
@@ -96,7 +96,7 @@ fn card_view(card: &Rc<Card>, onpress: &Callback<GalleryAction>) -> Html {
                 <span class="run-says">{ card.chapter.summary.plain(i18n::language()) }</span>
                 <span class="run-foot">
                     <span class="run-source">{ i18n::section(card.off.section()) }</span>
-                    <span class="run-go">{ words::WATCH.now() }</span>
+                    <span class="run-go">{ i18n::WATCH.now() }</span>
                 </span>
             </button>
         </li>
@@ -194,7 +194,7 @@ impl Component for CardDialog {
                         { button("card-find", if found { i18n::FIND_ANOTHER } else { words::FIND_A_RUN }, !found,
                                  link.callback(|_| CardMsg::Begin)) }
                     }
-                    { button("card-kept", words::WATCH_RUN, !is_searchable,
+                    { button("card-kept", i18n::WATCH_RUN, !is_searchable,
                              props.onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared)))) }
                     { button("card-compare", words::COMPARE_WITH_RAFT, false,
                              props.onpress.reform(move |_| GalleryAction::Compare(Rc::clone(&compared)))) }

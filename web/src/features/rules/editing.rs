@@ -1,16 +1,18 @@
 //! The controls that rewrite the open rule: prepared edits, the text field, the bet and the verdict.
 
+use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::rules::state::{Draft, Msg, RulesPanel};
 use crate::features::rules::texts;
-use crate::features::rules::trial::{Bet, Outcome, Trial};
+use crate::features::rules::trial::{Bet, Outcome, Trial, is_unsafe};
 use crate::i18n::{self, Text, language};
 use crate::ui::icons::Icon;
 use raft_lab::command::Command;
 use raft_lab::format::with_capital;
 use raft_lab::story::rules::names;
 use raft_lab::story::rules::prepared::PREPARED_EDITS;
-use raft_sim::edits::{Finding, RuleName};
+use raft_lab::strip::Strip;
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::story::verdict;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -69,45 +71,59 @@ impl RulesPanel {
             let (start, end) = (error.span.start, error.span.end);
             html! { <>
                 <span class="fault">{ sentence(&i18n::error_text(error)) }</span>
-                if draft.text.len() <= raft_sim::edits::Expression::BYTES_MAX {
+                if draft.text.len() <= Expression::BYTES_MAX {
                     <code aria-hidden="true">{ part(0..start) }<mark>{ part(start..end) }</mark>{ part(end..draft.text.len()) }</code>
                 }
             </> }
         });
+        let read = Expression::from_typed(rule, text.trim_end())
+            .ok()
+            .filter(|read| read.text() != text.trim_end());
+        let runs_second = matches!(rule, RuleName::Vote | RuleName::Accept);
         html! { <>
             <p class="rule-event">{ texts::decides(rule).now() }</p>
             <textarea class="field" data-field="rule-text" value={text.clone()} {oninput} {onkeydown} spellcheck="false" autocapitalize="off" autocorrect="off"
                       enterkeyhint="go" aria-label={raft_sim::story::rule_title(language(), rule)} aria-invalid={mistake.is_some().then_some("true")} aria-describedby="rule-mistake rule-names" />
             <p id="rule-mistake" class="rule-mistake" role="status">{ mistake }</p>
+            if let Some(read) = read { { read_as(read.text()) } }
             <div class="rule-buttons">
                 { self.button("rule-try", "strong", texts::TRY, Box::new(move || Msg::Try(rule, text.clone()))) }
                 { self.button("rule-cancel", "", i18n::CANCEL, Box::new(|| Msg::CancelTyping)) }
             </div>
-            <p id="rule-names" class="quiet">{ texts::vocabulary(&names(rule)) }</p>
+            <p id="rule-names" class="quiet">{ texts::vocabulary(&names(rule)) }{ runs_second.then(|| texts::AFTER_NEW_TERM.now()) }</p>
         </> }
     }
 
     fn trial_view(&self, page: &Page) -> Html {
         let trial = self.current_trial(page.lab);
         let test = || self.button("rule-test", "strong", texts::TEST, Box::new(|| Msg::Test));
-        let bet = trial.and_then(bet_result);
+        let runs = trial.map(|trial| texts::runs_so_far(trial.runs()));
+        let goes_on = html! {
+            if trial.is_some_and(Trial::is_searching) {
+                <p class="quiet" data-searching="" aria-hidden="true">{ texts::SEARCHING_ON.now() }{ runs.clone() }</p>
+            }
+        };
         match (
             trial.map(|trial| (trial.bet, &trial.outcome)),
-            self.finding(page.lab),
+            self.strip(page.lab),
         ) {
             (Some((None, _)), _) => html! { <>
                 <p><b>{ texts::YOUR_BET.now() }</b></p>
                 { for BETS.map(|(bet, name, label)| self.button(name, "", label, Box::new(move || Msg::Bet(bet)))) }
             </> },
-            (_, Some(finding)) => self.finding_view(finding, bet, page.lab.cluster().edits().count()),
-            (Some((_, Outcome::Searching { runs, percent, .. })), _) => html! { <>
-                <p data-verdict="searching">{ texts::SEARCHING.now() }{ " " }<span class="quiet" aria-hidden="true">{ texts::runs_so_far(*runs) }</span></p>
+            (_, Some(strip)) => html! { <>{ self.harm_view(page, strip) }{ goes_on }</> },
+            (Some((_, Outcome::Searching { percent })), _) => html! { <>
+                <p data-verdict="searching">{ texts::SEARCHING.now() }{ " " }<span class="quiet" aria-hidden="true">{ runs }</span></p>
                 <progress max="100" value={percent.to_string()} aria-hidden="true" />
                 { self.button("rule-stop-search", "", i18n::CANCEL, Box::new(|| Msg::CancelSearch)) }
             </> },
-            (Some((_, Outcome::NoFailure { runs })), _) => html! {
-                <p data-verdict="none"><b>{ texts::no_failure(*runs) }</b>{ " " }<span class="quiet">{ bet }{ texts::NO_PROOF.now() }</span></p>
-            },
+            (Some((_, Outcome::NoFailure { runs })), _) => html! { <>
+                <p data-verdict="none">
+                    <b>{ texts::no_failure(*runs) }</b>{ " " }
+                    <span class="quiet">{ trial.and_then(Trial::bet_result).map(Text::now) }{ texts::NO_PROOF.now() }</span>
+                </p>
+                { goes_on }
+            </> },
             (Some((_, Outcome::Failed(error))), _) => {
                 html! { <><p class="fault" data-verdict="failed">{ error }</p>{ test() }</> }
             }
@@ -115,32 +131,25 @@ impl RulesPanel {
         }
     }
 
-    fn finding_view(&self, finding: &Finding, bet: Option<&'static str>, edits: usize) -> Html {
-        let kind = if finding.harm.is_unsafe() {
-            "unsafe"
-        } else {
-            "stuck"
-        };
+    fn harm_view(&self, page: &Page, strip: &Strip) -> Html {
+        let kind = if is_unsafe(strip) { "unsafe" } else { "stuck" };
         html! { <>
-            <p data-verdict={kind} data-actions={finding.actions().to_string()}>
-                <b class="fault"><span class="sign">{ Icon::Cross.html() }</span>{ verdict(language(), &finding.harm) }{ "." }</b>{ " " }
-                <span class="quiet">{ bet }{ texts::size(finding) }{ for (edits > 1).then(|| texts::ALL_EDITS.now()) }</span>
+            <p data-verdict={kind} data-actions={strip.actions().to_string()}>
+                <b class="fault"><span class="sign">{ Icon::Cross.html() }</span>{ strip.harm.as_ref().map(|harm| verdict(language(), harm)) }{ "." }</b>{ " " }
+                <span class="quiet">{ self.remark(page.lab, strip) }</span>
             </p>
-            { self.button("rule-watch", "strong", texts::WATCH, Box::new(|| Msg::Watch)) }
-            { self.button("rule-share", "", Command::Share.label(), Box::new(|| Msg::Share)) }
+            { self.button("rule-strip", "strong", texts::SHOW_WHY, Box::new(|| Msg::ShowStrip)) }
+            // The page of the strip has the same buttons.
+            if page.layout.overlay != Some(Overlay::Strip) {
+                { self.button("rule-watch", "", i18n::WATCH, Box::new(|| Msg::Watch)) }
+                { self.button("rule-share", "", Command::Share.label(), Box::new(|| Msg::Share)) }
+            }
         </> }
     }
 }
 
-fn bet_result(trial: &Trial) -> Option<&'static str> {
-    Some(
-        if trial.bet? == trial.winning_bet()? {
-            texts::BET_WON
-        } else {
-            texts::BET_LOST
-        }
-        .now(),
-    )
+pub(super) fn read_as(text: &str) -> Html {
+    html! { <p class="rule-mistake" data-read-as="">{ texts::READ_AS.now() }<code>{ text.to_owned() }</code></p> }
 }
 
 fn sentence(text: &str) -> String {

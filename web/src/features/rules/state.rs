@@ -1,22 +1,25 @@
 //! The state of the tab: which rule is open, the text that is being typed, and the trial of the edits.
 
-use crate::browser;
-use crate::features::layout::{Layout, Panel};
+use crate::browser::{self, saved_runs, storage};
+use crate::features::layout::{Layout, Overlay, Panel};
 use crate::features::request::{Reply, Request};
 use crate::features::rules::texts;
 use crate::features::rules::trial::{Bet, Outcome, Trial, WorkerNews};
 use crate::features::runs::Runs;
+use crate::features::runs::found::{share, watch};
 use crate::ui::widgets::{focus, show_nearest};
 use raft_lab::Lab;
 use raft_lab::actions::rules::{current, edits_to_test, rewrite, set_switch};
-use raft_lab::command::Command;
 use raft_lab::conditions::deviations::Deviations;
+use raft_lab::format::shortened;
 use raft_lab::history::branches::BranchId;
 use raft_lab::story::rules::{self, Reading};
-use raft_sim::edits::{Expression, Finding, ParseError, RuleName};
+use raft_lab::strip::Strip;
+use raft_sim::edits::{Expression, ParseError, RuleName};
 use raft_sim::mutants::Mutant;
 use raft_sim::{Event, EventKind};
 use raft_sim::{EventId, Instant, Record};
+use std::rc::Rc;
 use yew::Callback;
 
 #[derive(Debug)]
@@ -36,6 +39,7 @@ pub enum Msg {
     Bet(Bet),
     CancelSearch,
     Worker(WorkerNews),
+    ShowStrip,
     Watch,
     Share,
     Switch(&'static Mutant, bool),
@@ -57,6 +61,26 @@ pub(super) struct Draft {
     pub(super) error: Option<ParseError>,
 }
 
+impl Draft {
+    fn restored() -> Option<Self> {
+        let saved = storage::rule_draft().filter(|_| saved_runs::is_reload())?;
+        let (rule, text) = saved.split_once(' ')?;
+        Some(Self {
+            rule: RuleName::named(rule)?,
+            text: text.to_owned(),
+            error: None,
+        })
+    }
+
+    fn to_saved(&self) -> String {
+        format!(
+            "{} {}",
+            self.rule.name(),
+            shortened(&self.text, 2 * Expression::BYTES_MAX)
+        )
+    }
+}
+
 pub struct RulesPanel {
     pub(super) open: Option<RuleName>,
     choice: Choice,
@@ -68,7 +92,11 @@ pub struct RulesPanel {
     /// Tells the event of `reading` from one with the same number in another run.
     read_in: Option<(Record, BranchId)>,
     pub(super) draft: Option<Draft>,
+    /// The latest edit whose names were typed in another spelling, and that text.
+    pub(super) typed: Option<(Expression, String)>,
     pub(super) trial: Option<Trial>,
+    /// `true` while the user can see the verdict, in the tab or as a strip.
+    is_in_sight: bool,
     trials: u32,
     /// The control that gets the focus after the next rendering, because the focused one is gone.
     next_focus: Option<&'static str>,
@@ -78,7 +106,7 @@ pub struct RulesPanel {
 }
 
 impl RulesPanel {
-    pub const fn new(send: Callback<Msg>) -> Self {
+    pub fn new(send: Callback<Msg>) -> Self {
         Self {
             open: None,
             choice: Choice::Caption,
@@ -86,8 +114,10 @@ impl RulesPanel {
             is_hovered: false,
             reading: None,
             read_in: None,
-            draft: None,
+            draft: Draft::restored(),
+            typed: None,
             trial: None,
+            is_in_sight: false,
             trials: 0,
             next_focus: None,
             revealed: None,
@@ -96,6 +126,15 @@ impl RulesPanel {
     }
 
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
+        let changes_draft = matches!(msg, Msg::Type(_) | Msg::CancelTyping | Msg::Try(..));
+        let reply = self.handle(msg, lab, runs);
+        if changes_draft {
+            storage::save_rule_draft(self.draft.as_ref().map(Draft::to_saved).as_deref());
+        }
+        reply
+    }
+
+    fn handle(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         match msg {
             Msg::Toggle(rule) if self.open == Some(rule) => self.choose(None),
             Msg::Toggle(rule) => self.choose(Some(rule)),
@@ -104,7 +143,8 @@ impl RulesPanel {
                 return Reply::NOTHING;
             }
             Msg::Edit(rule) => {
-                let text = current(lab, rule).text().to_owned();
+                let edit = current(lab, rule);
+                let text = edit.read_as().unwrap_or_else(|| edit.text().to_owned());
                 self.draft = Some(Draft {
                     rule,
                     text,
@@ -117,7 +157,7 @@ impl RulesPanel {
                     draft.error = draft
                         .error
                         .as_ref()
-                        .and_then(|_| Expression::parse(draft.rule, &text).err());
+                        .and_then(|_| Expression::from_typed(draft.rule, text.trim_end()).err());
                     draft.text = text;
                 }
             }
@@ -133,25 +173,22 @@ impl RulesPanel {
             Msg::Bet(bet) => {
                 self.trial.iter_mut().for_each(|trial| trial.bet = Some(bet));
                 self.next_focus = Some(".rule-verdict");
+                return self.show_strip(lab);
             }
             Msg::CancelSearch => (self.trial, self.next_focus) = (None, Some("[data-command=rule-test]")),
             Msg::Worker(news) => {
-                if let Some(trial) = &mut self.trial {
-                    trial.take(news);
+                let is_harm =
+                    (self.trial.as_mut()).is_some_and(|trial| trial.take(news) && trial.bet.is_some());
+                if is_harm && self.is_in_sight && self.draft.is_none() {
+                    return self.show_strip(lab);
                 }
             }
+            Msg::ShowStrip => return self.show_strip(lab),
             // The button keeps the focus while the run waits.
             Msg::Watch if lab.caption().waits => return Request::Play(true).into(),
-            Msg::Watch => {
-                return self
-                    .show_finding(lab, runs)
-                    .and(Request::RevealStage)
-                    .and(Request::Play(true));
-            }
-            Msg::Share => {
-                return self
-                    .show_finding(lab, runs)
-                    .and(Request::Command(Command::CopyLink));
+            Msg::Watch | Msg::Share => {
+                let show = if matches!(msg, Msg::Watch) { watch } else { share };
+                return (self.strip(lab).cloned()).map_or(Reply::RENDER, |strip| show(&strip, lab, runs));
             }
             Msg::Switch(switch, on) => {
                 self.choice = Choice::User;
@@ -182,22 +219,24 @@ impl RulesPanel {
         self.choice = Choice::Sentence(event, lab.now());
     }
 
-    /// Shows the rule of a run that was opened, if it has an edit.
+    /// Shows the rule that the user was typing, or that of a run that was opened with an edit.
     pub fn note_opened_run(&mut self, lab: &Lab, layout: &mut Layout) {
-        if let Some(edit) = lab.cluster().edits().next() {
-            self.choose(Some(edit.rule()));
+        let edited = lab.cluster().edits().next().map(Expression::rule);
+        if let Some(rule) = self.draft.as_ref().map(|draft| draft.rule).or(edited) {
+            self.choose(Some(rule));
             layout.tab = Panel::Rules;
         }
     }
 
     fn try_text(&mut self, rule: RuleName, text: String, lab: &mut Lab) -> Reply {
-        match Expression::parse(rule, text.trim_end()) {
+        match Expression::from_typed(rule, text.trim_end()) {
             Ok(edit) => {
                 let is_unchanged = self.draft.is_some() && edit.is_same_as(&Expression::of_paper(rule));
                 rewrite(lab, &edit);
                 if is_unchanged {
                     lab.notify(texts::SAME_AS_PAPER);
                 }
+                self.typed = (edit.text() != text.trim_end()).then_some((edit, text));
                 self.draft = None;
                 self.keep_open(rule, "[data-command=rule-edit]");
                 self.start_trial(lab);
@@ -234,26 +273,45 @@ impl RulesPanel {
     }
 
     /// Returns the harm of the cluster's rules: from the search, or from a run that was opened.
-    pub(super) fn finding<'a>(&'a self, lab: &'a Lab) -> Option<&'a Finding> {
+    pub(super) fn strip<'a>(&'a self, lab: &'a Lab) -> Option<&'a Rc<Strip>> {
         match self.current_trial(lab).map(|trial| &trial.outcome) {
-            Some(Outcome::Harmful(finding)) => Some(finding),
+            Some(Outcome::Harmful(strip)) => Some(strip),
             Some(_) => None,
-            None => lab.modes().rewritten.finding(lab.history()),
+            None => lab.modes().rewritten.strip(lab.history()),
         }
     }
 
-    fn show_finding(&self, lab: &mut Lab, runs: &mut Runs) -> Reply {
-        let Some(finding) = self.finding(lab).cloned() else {
-            return Reply::RENDER;
+    /// Returns what follows the verdict: the result of the bet, and the size of the run.
+    pub(super) fn remark(&self, lab: &Lab, strip: &Strip) -> String {
+        let bet = self.current_trial(lab).and_then(Trial::bet_result);
+        let size = strip
+            .recording
+            .as_ref()
+            .map(|run| texts::size(&run.settings, strip.actions()));
+        let together = if strip.rules.len() > 1 {
+            texts::ALL_EDITS.now()
+        } else {
+            ""
         };
-        if lab.modes().rewritten.finding(lab.history()) == Some(&finding) {
-            lab.change(|parts, modes| modes.rewritten.open(parts, &finding));
-            return Reply::RENDER;
+        bet.map(String::from).unwrap_or_default() + &size.unwrap_or_default() + together
+    }
+
+    fn show_strip(&self, lab: &Lab) -> Reply {
+        self.strip(lab).map_or(Reply::RENDER, |strip| {
+            Request::ShowStrip(Rc::clone(strip), self.remark(lab, strip)).into()
+        })
+    }
+
+    /// Lets the search go on only while its verdict can be seen. Must be called after each message.
+    pub fn follow_sight(&mut self, lab: &Lab, layout: &Layout, is_page_visible: bool) {
+        let is_edit_open = |trial: &Trial| trial.edits.iter().any(|edit| Some(edit.rule()) == self.open);
+        self.is_in_sight = is_page_visible
+            && layout.shows(Panel::Rules)
+            && matches!(layout.overlay, None | Some(Overlay::Strip))
+            && self.current_trial(lab).is_some_and(is_edit_open);
+        if let Some(trial) = &mut self.trial {
+            trial.search_on(self.is_in_sight);
         }
-        runs.before_new_run(lab);
-        lab.change(|parts, modes| modes.rewritten.open(parts, &finding));
-        runs.after_new_run(lab);
-        Request::RunChanged.into()
     }
 
     /// Opens the rule behind the caption, and reads its values. Returns `true` if the tab has changed.
@@ -263,8 +321,7 @@ impl RulesPanel {
         }
         let journal = lab.cluster().journal();
         // Of several edits, the one that has just decided opens.
-        let stop =
-            caption.filter(|_| !lab.playing() && lab.modes().rewritten.finding(lab.history()).is_some());
+        let stop = caption.filter(|_| !lab.playing() && lab.modes().rewritten.strip(lab.history()).is_some());
         if std::mem::replace(&mut self.stop, stop) != stop
             && let Some(EventKind::Node(Event::RuleDecided(decision))) = stop
                 .and_then(|event| journal.get(event))
@@ -297,6 +354,7 @@ impl RulesPanel {
     /// Has the texts written again, after a change of language.
     pub fn discard_texts(&mut self) {
         self.read_in = None;
+        self.trial.iter_mut().for_each(Trial::discard_texts);
     }
 
     /// Passes the focus on, and scrolls to a rule that has opened. Must be called after each rendering.

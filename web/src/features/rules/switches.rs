@@ -19,7 +19,7 @@ use yew::prelude::*;
 pub(super) fn switches(page: &Page, rule: Option<RuleName>, send: &Callback<Msg>) -> Html {
     let cluster = page.lab.cluster();
     // A switch replays the run, which would drop the edits.
-    if !can_change_rules(page.lab) || cluster.is_edited() {
+    if !can_change_rules(page.lab) || cluster.edits().next().is_some() {
         return Html::default();
     }
     let listed = Mutant::ALL

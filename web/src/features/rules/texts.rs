@@ -2,7 +2,8 @@
 
 use crate::i18n::{self, Text, language};
 use raft_lab::say;
-use raft_sim::edits::{Expression, Finding, RuleName};
+use raft_sim::Settings;
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::story::{and, rule_title};
 
 pub(super) const REWRITE: Text = Text::new("Rewrite a rule", "Eine Regel umschreiben");
@@ -29,12 +30,20 @@ pub(super) const GETS_STUCK: Text = Text::new("gets stuck", "bleibt stecken");
 pub(super) const WORKS: Text = Text::new("works", "funktioniert");
 pub(super) const BET_WON: Text = Text::new("You win your bet. ", "Du gewinnst deine Wette. ");
 pub(super) const BET_LOST: Text = Text::new("You lose your bet. ", "Du verlierst deine Wette. ");
+pub(super) const BET_HOLDS: Text = Text::new("Your bet holds so far. ", "Deine Wette hält bisher. ");
+pub(super) const BET_OPEN: Text = Text::new("Your bet is still open. ", "Deine Wette ist noch offen. ");
+pub(super) const SEARCHING_ON: Text = Text::new("Still searching, ", "Die Suche läuft weiter, ");
+pub(super) const SHOW_WHY: Text = Text::new("Show why", "Zeigen, warum");
+pub(super) const READ_AS: Text = Text::new("Read as: ", "Gelesen als: ");
+pub(super) const AFTER_NEW_TERM: Text = Text::new(
+    " “Move to a new term” runs first, so currentTerm may already be the message’s term.",
+    " „Den Term wechseln“ kommt zuerst, currentTerm kann also schon der Term der Nachricht sein.",
+);
 pub(super) const SEARCHING: Text = Text::new("Searching for a failure …", "Ein Fehler wird gesucht …");
 pub(super) const NO_PROOF: Text = Text::new(
     "None had two leaders in a term, different entries applied, or a majority that stopped committing. That is no proof.",
     "Keiner hatte zwei Leader in einem Term, verschiedene angewendete Einträge oder eine Mehrheit, die nichts mehr committet. Ein Beweis ist das nicht.",
 );
-pub(super) const WATCH: Text = Text::new("Watch", "Ansehen");
 pub(super) const SWITCHES_HELP: Text = Text::new(
     "A switch replays this run without one safeguard. The old run is kept as a branch.",
     "Ein Schalter spielt diesen Lauf ohne eine Sicherung noch einmal ab. Der alte Lauf bleibt als Zweig erhalten.",
@@ -44,8 +53,8 @@ pub(super) const SWITCHES_HELP: Text = Text::new(
 pub(super) const fn decides(rule: RuleName) -> Text {
     match rule {
         RuleName::NewTerm => Text::new(
-            "A node takes a message’s term, forgets its vote, and follows, if:",
-            "Ein Knoten übernimmt den Term einer Nachricht, vergisst seine Stimme und folgt, wenn:",
+            "Before any other rule, a node takes a message’s term, forgets its vote, and follows, if:",
+            "Vor jeder anderen Regel übernimmt ein Knoten den Term einer Nachricht, vergisst seine Stimme und folgt, wenn:",
         ),
         RuleName::Vote => Text::new(
             "A node votes for a candidate if:",
@@ -98,8 +107,14 @@ pub(super) fn no_failure(runs: u32) -> String {
     say!("No failure in {runs} runs.", "Kein Fehler in {runs} Läufen.")
 }
 
-pub(super) fn size(finding: &Finding) -> String {
-    let (settings, actions) = (&finding.recording.settings, finding.actions());
+pub(super) fn typed(text: &str) -> String {
+    say!(
+        "You typed “{text}”. It is read as:",
+        "Du hast „{text}“ getippt. Gelesen wird es als:"
+    )
+}
+
+pub(super) fn size(settings: &Settings, actions: usize) -> String {
     let nodes = i18n::nodes(settings.nodes);
     let actions = match actions {
         0 => say!("no fault", "keine Störung"),

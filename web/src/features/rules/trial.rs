@@ -1,11 +1,22 @@
-//! The test of a set of rewritten rules: the bet, the search in the worker, and its verdict.
+//! The test of a set of rewritten rules: the bet, the search in the workers, and its verdict.
+//!
+//! Round 0 gives the first verdict. Unless that is the worst one, further rounds follow while it is in sight.
 
 use crate::browser::worker::Worker;
-use crate::i18n;
+use crate::browser::{now, window};
+use crate::features::rules::texts;
+use crate::i18n::{self, Text};
+use raft_lab::strip::Strip;
 use raft_sim::Recording;
-use raft_sim::edits::{EditSearch, Expression, Finding};
+use raft_sim::edits::{EditSearch, Expression, Harm};
 use raftarium_finder::{EditRequest, Report, Stage};
+use std::rc::Rc;
 use yew::Callback;
+
+/// How long the rounds after the first verdict go on.
+const LATER_ROUNDS_MILLIS: f64 = 60_000.0;
+/// Each worker has its own copy of the program's memory.
+const WORKERS_MAX: f64 = 8.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bet {
@@ -14,8 +25,8 @@ pub enum Bet {
     Works,
 }
 
-/// News from the worker of the trial with this number.
-pub struct WorkerNews(u32, News);
+/// News from a worker: the number of its trial, and its round.
+pub struct WorkerNews(u32, u32, News);
 
 enum News {
     Started(Worker),
@@ -29,17 +40,22 @@ impl std::fmt::Debug for WorkerNews {
 }
 
 pub(super) enum Outcome {
-    /// Dropping the worker ends its search.
     Searching {
-        worker: Option<Worker>,
-        runs: u32,
         percent: u64,
     },
-    Harmful(Box<Finding>),
+    Harmful(Rc<Strip>),
+    /// The runs are counted when the search comes to rest, so that a screen reader does not read each report.
     NoFailure {
         runs: u32,
     },
     Failed(String),
+}
+
+struct Round {
+    number: u32,
+    /// Dropping the worker ends its search.
+    worker: Option<Worker>,
+    runs: u32,
 }
 
 pub(super) struct Trial {
@@ -48,74 +64,155 @@ pub(super) struct Trial {
     /// The search runs while the user thinks, but nothing of it is shown before the bet.
     pub(super) bet: Option<Bet>,
     pub(super) outcome: Outcome,
+    was_stuck: bool,
+    running: Vec<Round>,
+    next_round: u32,
+    finished_runs: u32,
+    later_millis: f64,
+    /// When `later_millis` was last brought up to date.
+    counted_at: f64,
+    send: Callback<WorkerNews>,
 }
 
 impl Trial {
     pub(super) fn start(number: u32, edits: Vec<Expression>, send: Callback<WorkerNews>) -> Self {
-        let request = EditRequest(edits.clone()).to_strings();
-        yew::platform::spawn_local(async move {
-            let reports = send.clone();
-            let started = Worker::start(request, move |report| {
-                reports.emit(WorkerNews(number, News::Report(report)));
-            })
-            .await;
-            send.emit(WorkerNews(
-                number,
-                started.map_or_else(|error| News::Report(Report::failed(error)), News::Started),
-            ));
-        });
-        Self {
+        let mut trial = Self {
             number,
             edits,
             bet: None,
-            outcome: Outcome::Searching {
-                worker: None,
-                runs: 0,
-                percent: 0,
-            },
-        }
-    }
-
-    pub(super) fn take(&mut self, WorkerNews(number, news): WorkerNews) {
-        let Outcome::Searching {
-            worker,
-            runs,
-            percent,
-        } = &mut self.outcome
-        else {
-            return;
+            outcome: Outcome::Searching { percent: 0 },
+            was_stuck: false,
+            running: Vec::new(),
+            next_round: 0,
+            finished_runs: 0,
+            later_millis: 0.0,
+            counted_at: 0.0,
+            send,
         };
-        match news {
-            _ if number != self.number => {}
-            News::Started(started) => *worker = Some(started),
-            News::Report(report) => match report.stage {
-                Stage::Searching | Stage::Shrinking => {
-                    (*runs, *percent) = (
-                        report.tried,
-                        u64::from(report.kilo_events) * 100_000 / EditSearch::EVENTS,
-                    );
-                }
-                Stage::NotFound => self.outcome = Outcome::NoFailure { runs: report.tried },
-                Stage::Failed => self.outcome = Outcome::Failed(report.error),
-                Stage::Done => {
-                    let recording = report.recording.and_then(|json| Recording::from_json(&json).ok());
-                    let finding = recording
-                        .and_then(|recording| Finding::of(&recording))
-                        .map(Box::new);
-                    self.outcome = finding
-                        .map_or_else(|| Outcome::Failed(i18n::WORKER_STOPPED.into()), Outcome::Harmful);
-                }
-            },
+        trial.start_round();
+        trial
+    }
+
+    fn start_round(&mut self) {
+        let (trial, round, send) = (self.number, self.next_round, self.send.clone());
+        let edits = self.edits.clone();
+        let request = EditRequest { edits, round }.to_strings();
+        yew::platform::spawn_local(async move {
+            let reports = send.clone();
+            let on_report = move |report| reports.emit(WorkerNews(trial, round, News::Report(report)));
+            let news = Worker::start(request, on_report).await;
+            let news = news.map_or_else(|error| News::Report(Report::failed(error)), News::Started);
+            send.emit(WorkerNews(trial, round, news));
+        });
+        self.next_round += 1;
+        self.running.push(Round {
+            number: round,
+            worker: None,
+            runs: 0,
+        });
+    }
+
+    /// Starts or stops the later rounds. Must be called after each message.
+    pub(super) fn search_on(&mut self, is_in_sight: bool) {
+        let may_get_worse = match &self.outcome {
+            Outcome::Searching { .. } => return self.counted_at = now(),
+            Outcome::Harmful(strip) => !is_unsafe(strip),
+            Outcome::NoFailure { .. } => true,
+            Outcome::Failed(_) => false,
+        };
+        let elapsed = now() - std::mem::replace(&mut self.counted_at, now());
+        self.later_millis += if self.running.is_empty() { 0.0 } else { elapsed };
+        if may_get_worse && is_in_sight && self.later_millis < LATER_ROUNDS_MILLIS {
+            #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "clamped")]
+            let workers =
+                (window().navigator().hardware_concurrency() - 1.0).clamp(1.0, WORKERS_MAX) as usize;
+            while self.running.len() < workers {
+                self.start_round();
+            }
+            return;
+        }
+        self.finished_runs = self.runs();
+        self.running.clear();
+        if let Outcome::NoFailure { runs } = &mut self.outcome {
+            *runs = self.finished_runs;
         }
     }
 
-    /// Returns the bet that wins, once the search is over.
-    pub(super) fn winning_bet(&self) -> Option<Bet> {
-        match &self.outcome {
-            Outcome::Harmful(finding) if finding.harm.is_unsafe() => Some(Bet::LosesData),
-            Outcome::Harmful(_) => Some(Bet::GetsStuck),
-            Outcome::NoFailure { .. } => Some(Bet::Works),
-            Outcome::Searching { .. } | Outcome::Failed(_) => None,
+    pub(super) const fn is_searching(&self) -> bool {
+        !self.running.is_empty()
+    }
+
+    pub(super) fn runs(&self) -> u32 {
+        self.running
+            .iter()
+            .fold(self.finished_runs, |sum, round| sum + round.runs)
+    }
+
+    /// Returns `true` if there is a new harm.
+    pub(super) fn take(&mut self, WorkerNews(trial, round, news): WorkerNews) -> bool {
+        let position = self.running.iter().position(|running| running.number == round);
+        let Some(position) = position.filter(|_| trial == self.number) else {
+            return false;
+        };
+        let report = match news {
+            News::Started(worker) => {
+                self.running[position].worker = Some(worker);
+                return false;
+            }
+            News::Report(report) => report,
+        };
+        self.running[position].runs = report.tried;
+        let outcome = match report.stage {
+            Stage::Searching | Stage::Shrinking => {
+                if let Outcome::Searching { percent } = &mut self.outcome {
+                    *percent = u64::from(report.kilo_events) * 100_000 / EditSearch::EVENTS;
+                }
+                return false;
+            }
+            Stage::NotFound => Outcome::NoFailure { runs: report.tried },
+            Stage::Failed => Outcome::Failed(report.error),
+            Stage::Done => {
+                let recording = report.recording.and_then(|json| Recording::from_json(&json).ok());
+                match recording.as_ref().and_then(Strip::of_harm) {
+                    Some(strip) => Outcome::Harmful(Rc::new(strip)),
+                    None => Outcome::Failed(i18n::WORKER_STOPPED.into()),
+                }
+            }
+        };
+        self.finished_runs += self.running.swap_remove(position).runs;
+        let is_harm = matches!(outcome, Outcome::Harmful(_));
+        self.was_stuck |= matches!(&outcome, Outcome::Harmful(strip) if !is_unsafe(strip));
+        match outcome {
+            _ if round == 0 || is_harm => self.outcome = outcome,
+            // The first verdict stands, and no further worker is tried.
+            Outcome::Failed(_) => self.later_millis = LATER_ROUNDS_MILLIS,
+            _ => {}
+        }
+        is_harm
+    }
+
+    /// Writes the strip again, after a change of language.
+    pub(super) fn discard_texts(&mut self) {
+        if let Outcome::Harmful(strip) = &mut self.outcome
+            && let Some(new) = strip.recording.as_ref().and_then(Strip::of_harm)
+        {
+            *strip = Rc::new(new);
         }
     }
+
+    /// A search can refute only the bet that the rules work, or show a worse harm than the user has bet on.
+    pub(super) fn bet_result(&self) -> Option<Text> {
+        Some(match (self.bet?, &self.outcome) {
+            (_, Outcome::Searching { .. } | Outcome::Failed(_)) => return None,
+            (Bet::Works, Outcome::NoFailure { .. }) => texts::BET_HOLDS,
+            (Bet::GetsStuck, _) if self.was_stuck => texts::BET_WON,
+            (Bet::LosesData, Outcome::Harmful(strip)) if is_unsafe(strip) => texts::BET_WON,
+            (Bet::LosesData, _) | (_, Outcome::NoFailure { .. }) => texts::BET_OPEN,
+            (Bet::Works | Bet::GetsStuck, Outcome::Harmful(_)) => texts::BET_LOST,
+        })
+    }
+}
+
+pub(super) fn is_unsafe(strip: &Strip) -> bool {
+    strip.harm.as_ref().is_some_and(Harm::is_unsafe)
 }

@@ -1,6 +1,7 @@
 //! The seven rules, one line each. The open one shows its clauses with their values.
 
 use crate::features::page::Page;
+use crate::features::rules::editing::read_as;
 use crate::features::rules::state::{Msg, RulesPanel};
 use crate::features::rules::switches::switches;
 use crate::features::rules::texts;
@@ -69,7 +70,12 @@ impl RulesPanel {
                     <span data-rule-note="">{ &reading.note }</span>
                 } else { { texts::decides(rule).now() } }
             </p>
+            if let Some((_, typed)) = self.typed.as_ref().filter(|(read, _)| read.rule() == rule && read.is_same_as(&expression)) {
+                <p class="rule-mistake" data-read-as="">{ texts::typed(typed) }</p>
+            }
             <ul class="clauses">{ for rows.iter().map(clause_view) }</ul>
+            // A link of an earlier version keeps the reading of that version.
+            if let Some(text) = expression.read_as() { { read_as(&text) } }
             if can_edit { { self.editing_view(page, rule) } }
             { switches(page, Some(rule), &self.send) }
         </> }

@@ -2,6 +2,7 @@
 
 mod address;
 pub mod embedding;
+pub mod found;
 mod load;
 pub mod start;
 

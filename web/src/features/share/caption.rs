@@ -115,7 +115,7 @@ fn wrap(text: &str, chars: usize, max_lines: usize) -> Vec<String> {
 }
 
 /// Breaks a text between words into lines of at most `chars` characters.
-fn break_lines(text: &str, chars: usize) -> Vec<String> {
+pub fn break_lines(text: &str, chars: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         let length = word.chars().count();

@@ -1,13 +1,13 @@
 //! The page of a trace: its messages, and the log board after the selected one.
 
 use crate::browser::address;
-use crate::features::gallery::page::CardsPage;
 use crate::features::layout::TraceLabels;
 use crate::features::layout::is_compact;
 use crate::features::trace::texts;
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::layout::count_as_f64;
 use crate::stage::svg::set;
+use crate::ui::cards_page::CardsPage;
 use crate::ui::geometry::Rect;
 use raft_tape::Trace;
 use raft_tape::trace::Step;

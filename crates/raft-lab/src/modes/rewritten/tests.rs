@@ -11,19 +11,17 @@ use raft_sim::{NodeId, Settings};
 
 const FRAME_MICROS: u64 = 50_000;
 
-fn found(edit: &Expression, budget: u64) -> Option<Finding> {
-    let mut search = EditSearch::new(std::slice::from_ref(edit), 0, budget);
-    while search.step() {}
-    search.finding().cloned()
+fn found(edit: &Expression, budget: u64) -> Option<Strip> {
+    crate::strip::tests::found(edit.rule(), edit.text(), 0, budget)
 }
 
 fn longest_log() -> Expression {
     Expression::parse(RuleName::Vote, &PREPARED_EDITS[2].text()).unwrap()
 }
 
-fn lab_with(finding: &Finding) -> Lab {
+fn lab_with(strip: &Strip) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
-    lab.change(|parts, modes| modes.rewritten.open(parts, finding));
+    lab.change(|parts, _| Rewritten::open(parts, strip));
     lab
 }
 
@@ -43,17 +41,23 @@ fn watch(lab: &mut Lab) -> (Vec<Caption>, u64) {
 }
 
 #[test]
-fn longest_log_waits_at_the_wrong_vote_and_ends_at_the_lost_write() {
-    let finding = found(&longest_log(), EditSearch::EVENTS).unwrap();
-    let mut lab = lab_with(&finding);
+fn longest_log_waits_at_each_panel_and_ends_at_the_lost_write() {
+    let strip = found(&longest_log(), EditSearch::EVENTS).unwrap();
+    let mut lab = lab_with(&strip);
     let (stops, seconds) = watch(&mut lab);
+    let (last, earlier) = stops.split_last().unwrap();
+    assert_eq!(stops.len(), strip.panels.len());
+    for (stop, panel) in earlier.iter().zip(&strip.panels) {
+        assert!(
+            stop.says == panel.says || stop.why.starts_with(&panel.says),
+            "{stop:?}"
+        );
+    }
     assert!(
-        stops
-            .iter()
-            .any(|stop| stop.says.contains("votes for") && stop.why.contains("ends in an older term")),
+        (stops.iter()).any(|stop| stop.why.contains("ends in an older term") && stop.explained.is_some()),
         "{stops:?}"
     );
-    assert_eq!(stops.last().unwrap().says, "Your Raft loses a confirmed write.");
+    assert!(last.says.starts_with("Your Raft loses a confirmed write: "));
     assert!(seconds <= 75, "{seconds}");
     assert!(lab.focus().notes[0].text.ends_with(" is lost"));
     let titles: Vec<_> = lab.feed().story.iter().map(|line| line.title()).collect();
@@ -70,7 +74,7 @@ fn longest_log_waits_at_the_wrong_vote_and_ends_at_the_lost_write() {
     lab.act(Action::Pause {
         node: lab.cluster().leader().unwrap(),
     });
-    assert!(lab.modes().rewritten.finding(lab.history()).is_none());
+    assert!(lab.modes().rewritten.strip(lab.history()).is_none());
 }
 
 #[test]
@@ -98,13 +102,13 @@ fn edit_in_a_harmed_run_or_beside_a_switch_starts_anew() {
 #[ignore = "needs a minute"]
 fn run_of_each_prepared_edit_ends_with_its_verdict_within_two_minutes() {
     for edit in PREPARED_EDITS {
-        let Some(finding) = found(
+        let Some(strip) = found(
             &Expression::parse(edit.rule, &edit.text()).unwrap(),
             EditSearch::EVENTS,
         ) else {
             continue;
         };
-        let (stops, seconds) = watch(&mut lab_with(&finding));
+        let (stops, seconds) = watch(&mut lab_with(&strip));
         assert!(
             stops.last().unwrap().says.starts_with("Your Raft") && seconds <= 120,
             "{seconds} {stops:?}"
@@ -119,6 +123,7 @@ fn edit_turns_every_switch_on_again() {
         set_switch(&mut lab, switch, false);
         assert_eq!(Deviations::of(lab.cluster()).switches, [switch]);
         rewrite(&mut lab, &longest_log());
+        assert!(lab.notice().unwrap().text.contains("all switches on again"));
         let Deviations { switches, edits } = Deviations::of(lab.cluster());
         assert_eq!(
             (switches, edits),
@@ -132,14 +137,17 @@ fn edit_turns_every_switch_on_again() {
 /// Links of earlier versions can have both.
 #[test]
 fn edit_is_not_blamed_or_tested_while_a_switch_of_the_host_is_off() {
-    let mut finding = found(&longest_log(), EditSearch::EVENTS).unwrap();
+    let mut recording = found(&longest_log(), EditSearch::EVENTS)
+        .unwrap()
+        .recording
+        .unwrap();
     let switch = Mutant::named("snapshot_has_sessions").unwrap();
-    switch.switch_off(&mut finding.recording.settings);
-    assert!(Finding::of(&finding.recording).is_some());
+    switch.switch_off(&mut recording.settings);
+    assert!(Harm::of(&recording).is_some());
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
-    lab.open(&finding.recording).unwrap();
-    lab.advance_to(finding.at);
-    assert_eq!(lab.modes().rewritten.finding(lab.history()), None);
+    lab.open(&recording).unwrap();
+    lab.advance_to(recording.end.at);
+    assert_eq!(lab.modes().rewritten.strip(lab.history()), None);
     assert_eq!(edits_to_test(&mut lab), [longest_log()]);
     let Deviations { switches, edits } = Deviations::of(lab.cluster());
     assert_eq!((switches, edits), (vec![], vec![longest_log()]));

@@ -1,0 +1,43 @@
+//! Texts of the page of a strip.
+
+use crate::i18n::{self, Text};
+use raft_lab::say;
+use raft_lab::strip::logs::Logs;
+use raft_sim::node_name;
+
+pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");
+pub(super) const WITH_YOURS: Text = Text::new("With your rule", "Mit deiner Regel");
+pub(super) const SAVE: Text = Text::new("Save picture", "Bild sichern");
+pub(super) const KEY: Text = Text::new(
+    "Dashed: not committed. Pale: committed, unknown to this node. Filled: known to be committed. Struck: just lost. Thick outline: the entry to watch. Crown: leader, with “start” as its first entry. Arrow: a message.",
+    "Gestrichelt: nicht committet. Blass: committet, ohne dass der Knoten es weiß. Gefüllt: als committet bekannt. Durchgestrichen: gerade verloren. Dicker Rand: der verfolgte Eintrag. Krone: Leader, mit „Start“ als erstem Eintrag. Pfeil: eine Nachricht.",
+);
+pub(super) const NO_REPLAY: Text = Text::new(
+    "The run with the paper’s rule is too long to show.",
+    "Der Lauf mit der Regel des Papers ist zu lang für diese Ansicht.",
+);
+
+pub(super) fn omitted(panels: usize) -> String {
+    match panels {
+        0 => String::new(),
+        _ => say!(
+            "Earlier panels left out: {panels}.",
+            "Frühere Bilder ausgelassen: {panels}."
+        ),
+    }
+}
+
+/// The picture in words, for a screen reader.
+pub(super) fn logs(logs: &Logs) -> String {
+    let mut text = String::new();
+    for row in &logs.rows {
+        let mut parts = row.labels.clone();
+        parts.extend(row.leads.then(|| "Leader".to_owned()));
+        for cell in row.cells.iter().filter(|cell| !cell.is_lost) {
+            let term = cell.entry.as_ref().map(|entry| i18n::term(entry.id.term.0));
+            parts.push(format!("{} {}", cell.text, term.unwrap_or_default()));
+        }
+        text += &format!("{}: {}. ", node_name(row.node), parts.join(", "));
+    }
+    text
+}

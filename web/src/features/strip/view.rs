@@ -1,0 +1,87 @@
+//! The panels side by side, or on a phone below each other.
+
+use crate::features::page::Page;
+use crate::features::strip::state::{Msg, StripPage};
+use crate::features::strip::texts;
+use crate::i18n::{self, Text};
+use crate::stage::board::panel;
+use crate::stage::scene::hue;
+use crate::ui::cards_page::CardsPage;
+use raft_lab::command::Command;
+use raft_lab::strip::{Panel, Strip};
+use std::rc::Rc;
+use yew::prelude::*;
+
+impl StripPage {
+    pub fn view(&self, page: &Page, send: &Callback<Msg>) -> Html {
+        let Some(strip) = self.shown() else {
+            return Html::default();
+        };
+        let button = |name: &'static str, label: Text, msg: Msg| {
+            let class = if matches!(msg, Msg::Watch) {
+                "button strong"
+            } else {
+                "button"
+            };
+            html! { <button type="button" {class} data-command={name} onclick={send.reform(move |_| msg)}>{ label.now() }</button> }
+        };
+        let mut buttons = Vec::new();
+        if self.strip.as_ref().is_some_and(|strip| strip.harm.is_some()) && !page.lab.is_in_lesson() {
+            let compare = if strip.harm.is_some() {
+                texts::WITH_PAPER
+            } else {
+                texts::WITH_YOURS
+            };
+            buttons.push(button("rule-watch", i18n::WATCH, Msg::Watch));
+            buttons.push(button("strip-compare", compare, Msg::Compare));
+            buttons.push(button("rule-share", Command::Share.label(), Msg::Share));
+        }
+        buttons.push(button("strip-save", texts::SAVE, Msg::Save));
+        let says = match strip.harm {
+            Some(_) => self.remark.clone(),
+            None => texts::omitted(strip.omitted),
+        };
+        html! {
+            <CardsPage name="strip" title={strip.title.clone()} {says} onopen={Callback::noop()} onclose={page.onclose()}>
+                <p class="strip-rules">{ strip.rules.join("\n") }</p>
+                <Panels strip={Rc::clone(strip)} send={send.clone()} />
+                <div class="strip-foot"><p>{ texts::KEY.now() }</p>{ for buttons }</div>
+            </CardsPage>
+        }
+    }
+}
+
+#[derive(Properties)]
+struct PanelsProps {
+    strip: Rc<Strip>,
+    send: Callback<Msg>,
+}
+
+impl PartialEq for PanelsProps {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.strip, &other.strip)
+    }
+}
+
+/// A component, so that the progress of a search does not draw the logs again.
+#[component]
+fn Panels(PanelsProps { strip, send }: &PanelsProps) -> Html {
+    let item = |(position, panel): (usize, &Panel)| {
+        html! {
+            <li data-strip-panel={panel.event.0.to_string()} data-framed={panel.frame.map(|_| "true")} data-hue={hue(panel.term).to_string()}>
+                <button type="button" data-command="strip-panel" title={i18n::GO_THERE.now()} onclick={send.reform(move |_| Msg::GoTo(position))}>
+                    <span class="strip-head"><b>{ i18n::term(panel.term) }</b>{ " " }{ panel.frame }</span>
+                    <svg viewBox={format!("0 0 {} {}", panel::WIDTH, panel::height(&panel.logs))} aria-hidden="true">
+                        { Html::VRef(panel::draw(panel).into()) }
+                    </svg>
+                    <span class="strip-says">{ &panel.says }</span>
+                    <span class="strip-why">{ &panel.why }</span>
+                </button>
+                <span class="unseen">{ texts::logs(&panel.logs) }</span>
+            </li>
+        }
+    };
+    html! {
+        <ol class="strip" data-count={strip.panels.len().to_string()}>{ for strip.panels.iter().enumerate().map(item) }</ol>
+    }
+}
