@@ -1095,7 +1095,7 @@ const AREAS: Record<string, Checks> = {
       await user.press("find-begin");
       await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
       await user.press("find-open");
-      await says(page, "[data-framed]", "With the switch on, this does not happen");
+      await says(page, "[data-framed]", "does not happen with the switch on");
       await closeDialog(page);
       await shows(page, '[data-laws-broken]:not([data-laws-broken="0"])');
     },

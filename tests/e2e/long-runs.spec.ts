@@ -138,10 +138,10 @@ test("the story's times stay clear of its sentences after 1,000 s", async ({ lab
 
 test("the summary of 10,000 writes replays only a small part of the run @chromium @measure", async ({ lab, page }) => {
   test.setTimeout(120_000);
-  const whole = await openRun(lab, 10, "keep writing");
+  const whole = await openRun(lab, 14, "keep writing");
   const summary = await threadTime(page, async () => {
     await lab.choose("summary");
-    await expect(page.locator("[data-strip-panel]")).toContainText(/committed up to entry \d{5}/);
+    await expect(page.locator("[data-strip-panel]").last()).toContainText(/committed up to entry \d{5}/);
   });
   console.log(`opening: ${whole.toFixed(0)} ms; summary: ${summary.toFixed(0)} ms`);
   expect(summary).toBeLessThan(whole / 3);

@@ -73,10 +73,11 @@ test("the summary has a panel for each leader of the visitor's own run", async (
   await expect.poll(async () => (await lab.inRole("leader")).filter((node) => node !== first)).toHaveLength(1);
   await lab.choose("summary");
   await expect(panels(page)).toHaveCount(2);
-  await expect(panels(page).first()).toContainText(`${first} stops.`);
-  await expect(panels(page).first().locator("[data-stopped]")).toContainText("x=5");
+  await expect(panels(page).first().locator("[data-leads]")).toHaveAttribute("data-row", first);
+  await expect(panels(page).last()).toContainText(`${first} stops.`);
+  await expect(panels(page).last().locator("[data-stopped]")).toContainText("x=5");
   await expect(lab.command("rule-watch")).toHaveCount(0);
   await panels(page).first().getByRole("button").click();
   await lab.expectPaused();
-  expect((await lab.inRole("leader")).filter((node) => node !== first)).toEqual([]);
+  expect(await lab.inRole("leader")).toEqual([first]);
 });

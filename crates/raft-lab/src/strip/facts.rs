@@ -11,6 +11,8 @@ pub(super) struct Focus<'a> {
     /// The index of the harm, and the contents that it is about.
     pub(super) entries: (Index, Vec<EntryText>),
     pub(super) turn: Option<Turn>,
+    /// `true` in the replay with the paper's rules.
+    pub(super) is_by_paper: bool,
     /// The scan ends with this event.
     pub(super) last: EventId,
 }
@@ -42,6 +44,7 @@ impl<'a> Focus<'a> {
             harm,
             entries,
             turn: None,
+            is_by_paper: false,
             last,
         }
     }
@@ -125,7 +128,7 @@ pub(super) struct Facts {
 
 pub(super) fn of_action(cluster: &Cluster, step: EventId, action: &Action) -> Option<Fact> {
     let kind = match action {
-        Action::EditRule { .. } | Action::StartFromLogs { .. } => return None,
+        Action::EditRule { .. } | Action::StartFromLogs { .. } | Action::SetTiming { .. } => return None,
         Action::MendAll
         | Action::TimeOut { .. }
         | Action::KeepWriting { .. }

@@ -94,6 +94,7 @@ impl Strip {
         }
         Harm::of(&recording).is_none().then_some(())?;
         let mut focus = Focus::on(harm, EventId(u64::MAX));
+        focus.is_by_paper = true;
         let decisive = self.panels.iter().find_map(|panel| panel.decision);
         focus.turn = decisive.and_then(|decisive| departure::parting(&departures, decisive));
         let mut facts = scan(&recording, &focus)?;

@@ -227,6 +227,16 @@ impl Scanner<'_> {
                 self.refusals.retain(|(voter, _)| *voter != node);
                 self.refusals.push((node, fact));
             }
+            // This is how the paper protects the entry.
+            Event::VoteRefused {
+                candidate,
+                pre: false,
+                why: VoteRefusal::LogBehind { theirs, ours },
+                ..
+            } if self.focus.is_by_paper && self.focus.entry_of(cluster, node).is_some() => {
+                let fact = self.add(Kind::Election, texts::refuses(node, candidate));
+                fact.note = texts::compare_logs([candidate, node], [theirs, ours]);
+            }
             Event::RoleChanged {
                 to: Role::Leader,
                 term,

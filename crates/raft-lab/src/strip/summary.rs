@@ -1,4 +1,4 @@
-//! The panels of any run: one for each of its latest leaders, at the end of that leader's time.
+//! The panels of any run: one for each of its latest leaders, just before it stops leading or the next one wins.
 //!
 //! The timeline knows the leaders and the actions, so only a short stretch before each panel is replayed.
 
@@ -17,16 +17,23 @@ pub(super) fn panels(run: &Run) -> (Vec<Panel>, usize) {
     let reigns = &run.timeline().reigns;
     let omitted = reigns.len().saturating_sub(PANELS_MAX);
     let (mut groups, mut clusters) = (Vec::new(), Vec::<Cluster>::new());
+    let mut from = reigns
+        .get(omitted)
+        .filter(|_| omitted > 0)
+        .map_or(Instant::ZERO, |reign| reign.from);
     for position in omitted..reigns.len().max(1) {
         let reign = reigns.get(position);
-        let from = reign
-            .filter(|_| position > 0)
-            .map_or(Instant::ZERO, |reign| reign.from);
-        let next = reigns.get(position + 1);
-        let until = next.map_or(run.end(), |next| Instant(next.from.0.saturating_sub(1)).max(from));
+        let until = match reign.zip(reigns.get(position + 1)) {
+            Some((reign, next)) => {
+                let end = reign.to.map_or(next.from, |to| to.min(next.from));
+                Instant(end.0.saturating_sub(1)).max(reign.from)
+            }
+            None => run.end(),
+        };
         let cluster = cluster_at(run, until);
         groups.push(facts(run, reign, (from, until), &cluster, clusters.last()));
         clusters.push(cluster);
+        from = Instant(until.0 + 1);
     }
     (panels::drawn(&groups, &clusters, None), omitted)
 }

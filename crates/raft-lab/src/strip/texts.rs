@@ -313,12 +313,18 @@ pub(super) fn acted(cluster: &Cluster, action: &Action) -> Words {
     }
 }
 
-pub(super) fn compare_logs(nodes: [NodeId; 2], [first, second]: [LogId; 2]) -> String {
+pub(super) fn compare_logs(nodes: [NodeId; 2], ends: [LogId; 2]) -> String {
     let [a, b] = nodes.map(name);
-    let (index, term, other_index, other_term) = (first.index, first.term, second.index, second.term);
+    let [first, second] = ends.map(|LogId { term, index }| match index {
+        Index::ZERO => say!("was empty", "war leer"),
+        _ => say!(
+            "ended with entry {index} of term {term}",
+            "endete mit Eintrag {index} aus Term {term}"
+        ),
+    });
     say!(
-        "At the vote, {a}’s log ended with entry {index} of term {term}, and {b}’s with entry {other_index} of term {other_term}. ",
-        "Bei der Wahl endete das Log von {a} mit Eintrag {index} aus Term {term}, das von {b} mit Eintrag {other_index} aus Term {other_term}. "
+        "At the vote, {a}’s log {first}, and {b}’s {second}. ",
+        "Bei der Wahl galt: Das Log von {a} {first}, das von {b} {second}. "
     )
 }
 
@@ -430,8 +436,8 @@ pub(super) fn not_with_switch(words: &Words) -> String {
         words.object.as_deref().unwrap_or_default()
     );
     say!(
-        "With the switch on, this does not happen: {clause}. ",
-        "Mit dem Schalter geschieht das nicht: {clause}. "
+        "The step “{clause}” does not happen with the switch on. ",
+        "Den Schritt „{clause}“ gibt es mit eingeschaltetem Schalter nicht. "
     )
 }
 

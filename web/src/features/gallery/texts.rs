@@ -24,6 +24,7 @@ pub const INVARIANTS_AT_RISK: Text = Text::new(
 );
 pub const NO_INVARIANT: Text = Text::new("none", "keine");
 pub const FIND_A_RUN: Text = Text::new("Find a run", "Lauf suchen");
+pub const WATCH_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen");
 pub const ALL_CARDS: Text = Text::new("All cards", "Alle Karten");
 pub const COMPARE_WITH_RAFT: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");
 

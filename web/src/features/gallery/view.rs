@@ -194,7 +194,7 @@ impl Component for CardDialog {
                         { button("card-find", if found { i18n::FIND_ANOTHER } else { words::FIND_A_RUN }, !found,
                                  link.callback(|_| CardMsg::Begin)) }
                     }
-                    { button("card-kept", i18n::WATCH_RUN, !is_searchable,
+                    { button("card-kept", words::WATCH_RUN, !is_searchable,
                              props.onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared)))) }
                     { button("card-compare", words::COMPARE_WITH_RAFT, false,
                              props.onpress.reform(move |_| GalleryAction::Compare(Rc::clone(&compared)))) }

@@ -85,7 +85,10 @@ impl RulesPanel {
             <textarea class="field" data-field="rule-text" value={text.clone()} {oninput} {onkeydown} spellcheck="false" autocapitalize="off" autocorrect="off"
                       enterkeyhint="go" aria-label={raft_sim::story::rule_title(language(), rule)} aria-invalid={mistake.is_some().then_some("true")} aria-describedby="rule-mistake rule-names" />
             <p id="rule-mistake" class="rule-mistake" role="status">{ mistake }</p>
-            if let Some(read) = read { { read_as(read.text()) } }
+            if let Some(read) = read {
+                { read_as(read.text()) }
+                if rule != RuleName::Follow { <p class="quiet">{ texts::WHOLE_CONDITION.now() }</p> }
+            }
             <div class="rule-buttons">
                 { self.button("rule-try", "strong", texts::TRY, Box::new(move || Msg::Try(rule, text.clone()))) }
                 { self.button("rule-cancel", "", i18n::CANCEL, Box::new(|| Msg::CancelTyping)) }
@@ -100,7 +103,7 @@ impl RulesPanel {
         let runs = trial.map(|trial| texts::runs_so_far(trial.runs()));
         let goes_on = html! {
             if trial.is_some_and(Trial::is_searching) {
-                <p class="quiet" data-searching="" aria-hidden="true">{ texts::SEARCHING_ON.now() }{ runs.clone() }</p>
+                <p class="quiet" data-searching="" aria-hidden="true">{ texts::SEARCHING_ON.now() }</p>
             }
         };
         match (

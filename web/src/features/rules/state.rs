@@ -293,7 +293,16 @@ impl RulesPanel {
         } else {
             ""
         };
-        bet.map(String::from).unwrap_or_default() + &size.unwrap_or_default() + together
+        // Code often has the condition for a refusal, or only a part of the rule.
+        let is_pasted = self.typed.as_ref().is_some_and(|(typed, _)| {
+            typed.rule() != RuleName::Follow && lab.cluster().edits().any(|edit| edit.is_same_as(typed))
+        });
+        let advice = if is_pasted {
+            texts::WHOLE_CONDITION.now()
+        } else {
+            ""
+        };
+        bet.map(String::from).unwrap_or_default() + &size.unwrap_or_default() + together + advice
     }
 
     fn show_strip(&self, lab: &Lab) -> Reply {

@@ -32,17 +32,21 @@ pub(super) const BET_WON: Text = Text::new("You win your bet. ", "Du gewinnst de
 pub(super) const BET_LOST: Text = Text::new("You lose your bet. ", "Du verlierst deine Wette. ");
 pub(super) const BET_HOLDS: Text = Text::new("Your bet holds so far. ", "Deine Wette hält bisher. ");
 pub(super) const BET_OPEN: Text = Text::new("Your bet is still open. ", "Deine Wette ist noch offen. ");
-pub(super) const SEARCHING_ON: Text = Text::new("Still searching, ", "Die Suche läuft weiter, ");
+pub(super) const SEARCHING_ON: Text = Text::new("The search goes on …", "Die Suche läuft weiter …");
 pub(super) const SHOW_WHY: Text = Text::new("Show why", "Zeigen, warum");
 pub(super) const READ_AS: Text = Text::new("Read as: ", "Gelesen als: ");
+pub(super) const WHOLE_CONDITION: Text = Text::new(
+    " Your text counts as the whole condition for “yes”. If your code refuses there, put not ( ) around it.",
+    " Dein Text gilt als die ganze Bedingung für „Ja“. Lehnt dein Code dort ab, setze not ( ) darum.",
+);
 pub(super) const AFTER_NEW_TERM: Text = Text::new(
     " “Move to a new term” runs first, so currentTerm may already be the message’s term.",
     " „Den Term wechseln“ kommt zuerst, currentTerm kann also schon der Term der Nachricht sein.",
 );
 pub(super) const SEARCHING: Text = Text::new("Searching for a failure …", "Ein Fehler wird gesucht …");
 pub(super) const NO_PROOF: Text = Text::new(
-    "None had two leaders in a term, different entries applied, or a majority that stopped committing. That is no proof.",
-    "Keiner hatte zwei Leader in einem Term, verschiedene angewendete Einträge oder eine Mehrheit, die nichts mehr committet. Ein Beweis ist das nicht.",
+    "None had a lost write, two leaders in a term, different entries applied, or a majority that stopped committing. That is no proof.",
+    "Keiner hatte einen verlorenen Schreibzugriff, zwei Leader in einem Term, verschiedene angewendete Einträge oder eine Mehrheit, die nichts mehr committet. Ein Beweis ist das nicht.",
 );
 pub(super) const SWITCHES_HELP: Text = Text::new(
     "A switch replays this run without one safeguard. The old run is kept as a branch.",

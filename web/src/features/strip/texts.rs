@@ -6,7 +6,7 @@ use raft_lab::strip::logs::Logs;
 use raft_sim::node_name;
 
 pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");
-pub(super) const WITH_YOURS: Text = Text::new("With your rule", "Mit deiner Regel");
+pub(super) const WITH_YOURS: Text = Text::new("With your Raft", "Mit deinem Raft");
 pub(super) const SAVE: Text = Text::new("Save picture", "Bild sichern");
 pub(super) const KEY: Text = Text::new(
     "Dashed: not committed. Pale: committed, unknown to this node. Filled: known to be committed. Struck: just lost. Thick outline: the entry to watch. Crown: leader, with “start” as its first entry. Arrow: a message.",

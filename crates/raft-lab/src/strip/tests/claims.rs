@@ -47,8 +47,8 @@ pub(super) const CLAUSES: &[Claim] = &[
 /// Whole sentences.
 #[rustfmt::skip]
 pub(super) const SENTENCES: &[Claim] = &[
-    ("At the vote, {node}’s log ended with entry {n} of term {n}, and {node}’s with entry {n} of term {n}", |c| {
-        let granted = c.all().any(|record| c.is_at(4, record) && matches!(record.what, EventKind::Node(Event::VoteGranted { candidate, theirs, ours, .. }) if c.is(1, candidate) && [theirs, ours] == [c.id(2), c.id(5)]));
+    ("At the vote, {node}’s log (?:was empty|ended with entry {n} of term {n}), and {node}’s (?:was empty|ended with entry {n} of term {n})", |c| {
+        let granted = c.all().any(|record| c.is_at(4, record) && matches!(record.what, EventKind::Node(Event::VoteGranted { candidate, theirs, ours, .. } | Event::VoteRefused { candidate, why: VoteRefusal::LogBehind { theirs, ours }, .. }) if c.is(1, candidate) && [theirs, ours] == [c.id(2), c.id(5)]));
         granted || c.decided(RuleName::Vote, 4, &[(Name::LastLogIndex, 2), (Name::LastLogTerm, 3), (Name::MyLastLogIndex, 5), (Name::MyLastLogTerm, 6)])
     }),
     ("{node} refuses under both rules, because {node}’s log is less up to date", |c| c.has(1, |event| matches!(event, Event::VoteRefused { candidate, why: VoteRefusal::LogBehind { theirs, ours }, .. } if c.is(2, *candidate) && theirs < ours))),
@@ -65,7 +65,7 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("As entry {n}, {node} has applied .+, and {node} has applied .+", |c| matches!(Harm::of(c.recording), Some((Harm::DifferentEntries { index, applied }, ..)) if index.0 == c.number(1) && c.is(2, applied[0].0) && c.is(3, applied[1].0))),
     ("It takes the paper’s rule in more than this decision to prevent the harm", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
     ("This repeats: {n} times so far", |c| c.all().filter(|record| is_decision(record)).count() as u64 >= c.number(1)),
-    ("With the switch on, this does not happen: .*", |c| off_in(&c.recording.settings).next().is_some()),
+    ("The step “.*” does not happen with the switch on", |c| off_in(&c.recording.settings).next().is_some()),
     ("The client was told that {entry} is done, but {node} has committed a log without it", |c| {
         let leader = c.cluster.node(c.nodes(2)[0]).unwrap();
         c.was_confirmed() && leader.status.role == Role::Leader && c.log(leader.id).all(|entry| name(&entry) != c.words[1])
@@ -106,8 +106,9 @@ impl Case<'_> {
         self.steps.iter().flat_map(|step| &step.records)
     }
 
+    /// An empty log has no numbers, and ends with entry 0.
     fn number(&self, word: usize) -> u64 {
-        self.words[word].parse().unwrap()
+        self.words[word].parse().unwrap_or(0)
     }
 
     /// An index, and the term after it.
