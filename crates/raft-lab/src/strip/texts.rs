@@ -405,14 +405,14 @@ pub(super) fn decide_alike(others: &[NodeId], is_one_of_several: bool) -> String
     let mut text = String::new();
     if !others.is_empty() {
         text = say!(
-            "Your rule decides the same on {others_named}. ",
-            "Auf {others_named} entscheidet deine Regel ebenso. "
+            "Your rule also differs in this way on {others_named}. ",
+            "Auch auf {others_named} weicht deine Regel so ab. "
         );
     }
     if is_one_of_several {
         text += &say!(
-            "It takes the paper’s rule in more than this decision to prevent the harm. ",
-            "Nur in mehreren Entscheidungen würde die Regel des Papers den Schaden verhindern. "
+            "Correcting only this one decision does not prevent the harm. ",
+            "Nur diese eine Entscheidung zu korrigieren, verhindert den Schaden nicht. "
         );
     }
     text

@@ -13,7 +13,7 @@ use crate::ui::geometry::{Point, Rect};
 use raft_lab::story::entry::is_no_op;
 use raft_lab::strip::Panel;
 use raft_lab::strip::logs::{self, Logs};
-use raft_sim::{NodeId, letter};
+use raft_sim::{EntryView, NodeId, letter};
 use web_sys::Element;
 
 pub(crate) const WIDTH: f64 = 320.0;
@@ -77,16 +77,11 @@ pub(crate) fn draw(panel: &Panel) -> Element {
                 false => Rect::new(left, top, left + slot - 4.0, top + CELL_HEIGHT),
             };
             let shapes = CellSvg::new(&group);
-            shapes.draw(&board_cell(cell), rect);
+            shapes.draw(&board_cell(cell, logs), rect);
             set_flag(
                 &shapes.group,
                 "data-no-op",
                 cell.entry.as_ref().is_some_and(is_no_op),
-            );
-            set(
-                &shapes.group,
-                "data-index",
-                &logs.columns[cell.column].0.to_string(),
             );
         }
     }
@@ -146,9 +141,22 @@ fn draw_arrow(board: &Element, from: f64, to: f64) {
     );
 }
 
-fn board_cell(cell: &logs::Cell) -> Cell {
+fn board_cell(cell: &logs::Cell, logs: &Logs) -> Cell {
+    // The simulator knows one committed entry for each index, but a harmed run can have a second.
+    let is_known_elsewhere = |entry: &EntryView| {
+        let cells = logs
+            .rows
+            .iter()
+            .filter(|row| row.leads)
+            .flat_map(|row| &row.cells);
+        let mut copies = cells
+            .filter(|cell| !cell.is_lost)
+            .filter_map(|cell| cell.entry.as_ref());
+        !entry.committed && copies.any(|copy| copy.id == entry.id && copy.committed)
+    };
     let (term, status, kind) = match &cell.entry {
         Some(entry) if cell.is_lost => (entry.id.term.0, Status::Lost, Kind::Entry),
+        Some(entry) if is_known_elsewhere(entry) => (entry.id.term.0, Status::Committed, Kind::Entry),
         Some(entry) => (entry.id.term.0, Status::of(entry), Kind::Entry),
         None => (0, Status::Committed, Kind::Earlier),
     };

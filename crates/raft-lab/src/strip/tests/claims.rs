@@ -59,11 +59,11 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("{node} counts {n} of {n} copies of entry {n}, which is of term {n}", |c| c.decided(RuleName::Commit, 1, &[(Name::Copies, 2), (Name::Nodes, 3), (Name::N, 4)]) && c.has_held(1, c.id(4))),
     ("{node} sends the commit index {n}", |c| c.decisions.iter().any(|(_, decision)| decision.from == Some(c.nodes(1)[0]) && value(decision, Name::LeaderCommit) == c.number(2))),
     ("{node} has checked its log against [A-Z]’s up to entry {n}", |c| c.decided(RuleName::Follow, 1, &[(Name::LastNewIndex, 2)])),
-    ("Your rule decides the same on {nodes}", |c| c.nodes(1).iter().all(|node| c.recording.replay().unwrap().journal().iter().any(|record| is_decision(record) && record.node == Some(*node)))),
+    ("Your rule also differs in this way on {nodes}", |c| c.nodes(1).iter().all(|node| c.recording.replay().unwrap().journal().iter().any(|record| is_decision(record) && record.node == Some(*node)))),
     ("{node} counts {n} copies, by replies that were sent before the loss", |c| c.has(1, |event| matches!(event, Event::Committed { why: CommitReason::Majority { holders, .. }, .. } if u64::from(*holders) == c.number(2)))),
     ("{node} had not saved it yet", |c| c.records().any(|record| c.is_at(1, record) && matches!(record.what, EventKind::Stopped { writes_lost } if writes_lost > 0))),
     ("As entry {n}, {node} has applied .+, and {node} has applied .+", |c| matches!(Harm::of(c.recording), Some((Harm::DifferentEntries { index, applied }, ..)) if index.0 == c.number(1) && c.is(2, applied[0].0) && c.is(3, applied[1].0))),
-    ("It takes the paper’s rule in more than this decision to prevent the harm", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
+    ("Correcting only this one decision does not prevent the harm", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
     ("This repeats: {n} times so far", |c| c.all().filter(|record| is_decision(record)).count() as u64 >= c.number(1)),
     ("The step “.*” does not happen with the switch on", |c| off_in(&c.recording.settings).next().is_some()),
     ("The client was told that {entry} is done, but {node} has committed a log without it", |c| {
