@@ -62,12 +62,14 @@ impl Strip {
     pub fn of_harm(recording: &Recording) -> Option<Self> {
         let (deviations, departures, beginning) = departures(recording)?;
         let (harm, last) = harm_of(&beginning, &deviations)?;
+        let fixed = departure::with_paper(&beginning, &deviations)?;
+        // Something else is to blame, such as a wiped disk.
+        Harm::of(&fixed).is_none().then_some(())?;
         let mut focus = Focus::on(&harm, last);
         let departures = &departures[..departures.partition_point(|departure| departure.event <= last)];
         focus.turn = departure::decisive(&beginning, departures, &harm);
         let mut facts = scan(recording, &focus)?;
         if !deviations.switches.is_empty() {
-            let fixed = departure::with_paper(&beginning, &deviations)?;
             focus.last = EventId(u64::MAX);
             mark_first_difference(&mut facts.list, &scan(&fixed, &focus)?.list);
         }
@@ -92,7 +94,6 @@ impl Strip {
         if let Harm::Stuck { since } = harm {
             recording = departure::until_next_commit(&recording, *since)?;
         }
-        Harm::of(&recording).is_none().then_some(())?;
         let mut focus = Focus::on(harm, EventId(u64::MAX));
         focus.is_by_paper = true;
         let decisive = self.panels.iter().find_map(|panel| panel.decision);
