@@ -219,7 +219,7 @@ fn run_of_a_switch_ends_at_a_harm_that_needs_the_switch() {
 #[test]
 fn short_search_finds_stuck_edits_and_accuses_no_safe_one() {
     assert_verdicts(&STUCK, Some(false), 0, 150_000);
-    assert_verdicts(&SAFE, None, 0, sweep::cases(250_000));
+    assert_verdicts(&SAFE, None, 0, 250_000);
 }
 
 #[test]
