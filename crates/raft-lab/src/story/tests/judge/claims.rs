@@ -88,10 +88,10 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "NS (was also a candidate|were also candidates)", |c| c.all(0, |node| timed_out(c, node) || was_asked(c, node))),
     (Plain, "NS refused N, whose log is behind", |c| c.all(0, |voter| c.facts.has_refused(voter, c.node(1)))),
     (Plain, "NS (has|have) voted for N", |c| c.all(0, |voter| voter == c.node(1) || c.facts.has_voted(voter, c.node(1)))),
-    (Plain, "N has voted for itself", |c| timed_out(c, c.node(0))),
+    (Plain, "N has voted for itself", |c| has_campaigned(c, c.node(0))),
     (Plain, "N refused as the leader|NS refused, having just heard from leader N|NS cannot vote yet", refused_a_subject),
     (Plain, "NS (was|were) already in term #", |c| c.all(0, |node| has_reached(c, node, c.number(0)))),
-    (Effect, "NS keeps? asking for votes", |c| c.all(0, |node| c.facts.runs(node) && !c.facts.leads(node) && timed_out(c, node))),
+    (Effect, "NS keeps? asking for votes", |c| c.all(0, |node| c.facts.runs(node) && !c.facts.leads(node) && has_campaigned(c, node))),
     (Effect, "NS (does|do) not get enough pre-votes", |c| c.all(0, |node| timed_out(c, node) && !c.facts.leads(node))),
     (Effect, "NS (does|do) not get enough votes in term #", |c| c.all(0, |node| !has_won_election(c, node))),
     (Effect, "Split vote in term #", |c| c.facts.nodes(|node| has_won_election(c, node)).is_empty()),
@@ -273,6 +273,11 @@ fn has_changed_role(c: &Case, node: NodeId, is_reason: fn(&RoleReason) -> bool) 
 
 pub(super) fn timed_out(c: &Case, node: NodeId) -> bool {
     has_changed_role(c, node, |why| matches!(why, RoleReason::ElectionTimeout { .. }))
+}
+
+/// An action can also start an election.
+fn has_campaigned(c: &Case, node: NodeId) -> bool {
+    timed_out(c, node) || has_changed_role(c, node, |why| matches!(why, RoleReason::Asked))
 }
 
 /// With a switch off, a term can have several elections, and the clause is about the latest.
