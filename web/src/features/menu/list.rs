@@ -36,7 +36,6 @@ const SECTIONS: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, C
 const COMMON_COMMANDS: [&[Command]; 3] = [
     &[Command::StartFresh, Command::RecentRuns, Command::Open],
     &[
-        Command::Summary,
         Command::EditLogs,
         Command::Spacetime,
         Command::Settings,
