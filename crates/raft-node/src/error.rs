@@ -78,6 +78,12 @@ pub enum RequestError {
     /// The new settings of the protocol are invalid.
     #[error("the settings were not changed: {0}")]
     Settings(String),
+    /// The server has dropped a write that was delayed, because its client has closed the connection.
+    #[error(
+        "the write was dropped, because it could not run at once and the client has closed the connection"
+    )]
+    #[non_exhaustive]
+    Abandoned,
 }
 
 impl RequestError {
@@ -92,7 +98,8 @@ impl RequestError {
             | Self::Busy { .. }
             | Self::Paused
             | Self::DataDiffers
-            | Self::DataDeleted => true,
+            | Self::DataDeleted
+            | Self::Abandoned => true,
             Self::Unknown
             | Self::TooLong { .. }
             | Self::Stopped

@@ -15,6 +15,7 @@ use crate::clock::LogClock;
 use crate::cluster_events::{ClusterEvents, Subscriptions};
 use crate::engine::events::Events;
 use crate::engine::own::Own;
+use crate::engine::proposals::Proposal;
 use crate::engine::requests::{PendingRequest, PendingRequests};
 use crate::engine::{Event, NodeCall, node_call};
 use crate::entry::{Body, LoggedRequest};
@@ -160,13 +161,34 @@ impl<M: StateMachine> Node<M> {
     /// A leader that is cut off cannot learn the outcome until the network heals, so [`Answer::wait`] may block for as
     /// long. [`Answer::wait_for`] and [`Session`](crate::Session) have a time limit.
     pub fn submit(&self, command: &[u8]) -> Answer<Vec<u8>> {
-        self.request(Body::Run(command))
+        self.request(Body::Run(command), None)
+    }
+
+    /// Like [`Node::submit`], for a client that was still waiting at `wanted_at`. If the command could only be forwarded
+    /// over an election timeout later, it fails with [`RequestError::NotApplied`], so that the caller can check again.
+    #[cfg(feature = "server")]
+    pub(crate) fn submit_wanted(&self, command: &[u8], wanted_at: Clock) -> Answer<Vec<u8>> {
+        self.request(Body::Run(command), Some(wanted_at))
+    }
+
+    #[cfg(feature = "server")]
+    pub(crate) fn now(&self) -> Clock {
+        self.0.host.now()
+    }
+
+    #[cfg(feature = "server")]
+    pub(crate) fn election_timeout(&self) -> Duration {
+        let config = crate::mutex::lock(&self.0.config);
+        Duration::from_micros(config.election_timeout_min.as_micros())
     }
 
     /// Tells the cluster the address of a node that is about to join. Running nodes announce their own
     /// addresses.
     pub fn introduce_node(&self, node: NodeId, address: &str) -> Answer<Vec<u8>> {
-        self.request(Body::Announce(&Announcement::address(node, address).encode()))
+        self.request(
+            Body::Announce(&Announcement::address(node, address).encode()),
+            None,
+        )
     }
 
     /// Takes a snapshot now, regardless of the log's size. The answer arrives once the disk has a snapshot with
@@ -201,10 +223,10 @@ impl<M: StateMachine> Node<M> {
     }
 
     pub(crate) fn session_request(&self, request: &SessionRequest<'_>) -> Answer<Vec<u8>> {
-        self.request(Body::Session(&request.encode()))
+        self.request(Body::Session(&request.encode()), None)
     }
 
-    fn request(&self, body: Body<'_>) -> Answer<Vec<u8>> {
+    fn request(&self, body: Body<'_>, wanted_at: Option<Clock>) -> Answer<Vec<u8>> {
         let (sender, answer) = Answer::channel();
         let request = match body {
             Body::Run(_) | Body::Session(_) => PendingRequest::Command(sender),
@@ -219,7 +241,11 @@ impl<M: StateMachine> Node<M> {
                     number,
                     body,
                 };
-                let proposal = (Ticket(number), request.encode());
+                let proposal = Proposal {
+                    ticket: Ticket(number),
+                    command: request.encode(),
+                    wanted_at,
+                };
                 let sent = self.0.events.propose_in_batch(proposal, self.is_only_request());
                 self.fail_unsent(sent.is_err(), number);
             }

@@ -13,7 +13,7 @@ use crate::engine::core::timeline::Leadership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::own::Own;
-use crate::engine::proposals::Batches;
+use crate::engine::proposals::{Batches, Proposal};
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
@@ -219,9 +219,19 @@ impl Core {
             .batches
             .next(is_batching.then(|| (self.node.commit_index(), self.node.log().last().index)));
         let time_ms = (!batch.is_empty()).then(|| self.stamp_ms()).flatten();
-        for (ticket, command) in &batch {
+        for Proposal {
+            ticket,
+            command,
+            wanted_at,
+        } in &batch
+        {
             if self.membership.is_removed {
                 self.fail(*ticket, RequestError::NotAMember);
+                continue;
+            }
+            // What a leader appends comes before any repetition elsewhere is answered. What it forwards may not.
+            if !is_batching && wanted_at.is_some_and(|at| self.is_over_an_election_timeout_ago(at)) {
+                self.fail(*ticket, RequestError::NotApplied);
                 continue;
             }
             let corrected = time_ms.and_then(|time_ms| with_time(command, time_ms));
@@ -238,6 +248,10 @@ impl Core {
             self.batches.proposed(self.node.log().last().index);
         }
         !batch.is_empty()
+    }
+
+    fn is_over_an_election_timeout_ago(&self, moment: Clock) -> bool {
+        self.now().since(self.protocol_time(moment)) > self.node.config().election_timeout_min
     }
 
     fn receive(&mut self, envelope: Envelope) {

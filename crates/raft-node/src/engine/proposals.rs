@@ -7,12 +7,19 @@ use raft::{Index, Ticket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SendError, Sender, channel};
+use std::time::Instant;
 
 /// With fewer uncommitted entries, requests never wait: a few clients are answered faster without batches.
 const BATCHING_THRESHOLD: u64 = 16;
 
 /// A client's request, encoded for the log.
-pub(crate) type Proposal = (Ticket, Vec<u8>);
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Proposal {
+    pub(crate) ticket: Ticket,
+    pub(crate) command: Vec<u8>,
+    /// When its client was last known to wait for it, if the submitter keeps track of that.
+    pub(crate) wanted_at: Option<Instant>,
+}
 
 /// Adds requests to the next batch.
 #[derive(Clone)]
@@ -89,13 +96,21 @@ mod tests {
     use super::*;
 
     fn numbers(batch: &[Proposal]) -> Vec<u64> {
-        batch.iter().map(|(ticket, _)| ticket.0).collect()
+        batch.iter().map(|proposal| proposal.ticket.0).collect()
+    }
+
+    fn proposal(number: u64) -> Proposal {
+        Proposal {
+            ticket: Ticket(number),
+            command: Vec::new(),
+            wanted_at: None,
+        }
     }
 
     #[test]
     fn batch_starts_when_it_has_half_as_many_requests_as_uncommitted_entries() {
         let (proposals, mut batches) = Proposals::channel();
-        let add = |number| proposals.add((Ticket(number), Vec::new()));
+        let add = |number| proposals.add(proposal(number));
         assert_eq!(add(1), Ok(true));
         assert_eq!(numbers(&batches.next(Some((Index(0), Index(100))))), [1]);
         batches.proposed(Index(20));
@@ -116,16 +131,16 @@ mod tests {
         let (proposals, mut batches) = Proposals::channel();
         batches.proposed(Index(100));
         assert!(batches.next(Some((Index(50), Index(100)))).is_empty());
-        assert_eq!(proposals.add((Ticket(1), Vec::new())), Ok(false));
+        assert_eq!(proposals.add(proposal(1)), Ok(false));
         assert!(batches.next(Some((Index(60), Index(100)))).is_empty());
         assert_eq!(numbers(&batches.next(Some((Index(100), Index(100))))), [1]);
         // Another leader has removed most of the batch.
         batches.proposed(Index(200));
-        assert_eq!(proposals.add((Ticket(3), Vec::new())), Ok(true));
+        assert_eq!(proposals.add(proposal(3)), Ok(true));
         assert_eq!(numbers(&batches.next(Some((Index(100), Index(101))))), [3]);
         // A node that is not the leader forwards requests at once.
         batches.proposed(Index(100));
-        proposals.add((Ticket(2), Vec::new())).unwrap();
+        proposals.add(proposal(2)).unwrap();
         assert_eq!(numbers(&batches.next(None)), [2]);
     }
 }

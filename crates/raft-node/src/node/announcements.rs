@@ -96,9 +96,10 @@ impl<M: StateMachine> Announcer<M> {
             timeline: None,
         };
         let answer = if known != own {
-            leader.map(|_| node.request(Body::Announce(&own.encode())))
+            leader.map(|_| node.request(Body::Announce(&own.encode()), None))
         } else if version > members.version() {
-            (leader == Some(node.id())).then(|| node.request(Body::RaiseVersion(&version.to_le_bytes())))
+            (leader == Some(node.id()))
+                .then(|| node.request(Body::RaiseVersion(&version.to_le_bytes()), None))
         } else if self.member.version > members.version() {
             if self.warning_due.take_if(|due| now >= *due).is_some() {
                 let (old, new) = (members.version(), self.member.version);

@@ -35,8 +35,13 @@ impl InMemoryServer {
     pub(crate) fn connect(&mut self) -> DuplexStream {
         while self.tasks.try_join_next().is_some() {}
         let (client, server) = tokio::io::duplex(4_096);
-        let connection = Connection::new(self.requests.clone(), self.settings.clone(), self.shared.clone());
-        self.tasks.spawn(async { drop(connection.run(server).await) });
+        let connection = Connection::run(
+            server,
+            self.requests.clone(),
+            self.settings.clone(),
+            self.shared.clone(),
+        );
+        self.tasks.spawn(async { drop(connection.await) });
         client
     }
 }

@@ -7,7 +7,9 @@ mod feed;
 mod http;
 #[cfg(test)]
 pub(crate) mod in_memory;
+mod outages;
 mod pipeline;
+mod presence;
 mod quota_log;
 mod redis;
 mod requests;
@@ -44,7 +46,7 @@ pub struct Settings {
     /// clients.
     pub redis: Option<String>,
     /// The address at which Redis clients reach each node, for the Sentinel commands. This node's default is the one
-    /// that it listens on.
+    /// that it listens on, so set this if that is `0.0.0.0`.
     pub redis_addresses: Vec<(NodeId, String)>,
     /// The address for HTTP clients. `None` if the server accepts no HTTP clients.
     pub http: Option<String>,

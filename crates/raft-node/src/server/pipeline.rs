@@ -4,22 +4,26 @@
 //! would get its errors after 83 minutes. So once a command has timed out, the commands behind it are rejected.
 
 use crate::RequestError;
+use crate::server::presence::Presence;
 use crate::server::requests::Requests;
 use std::pin::pin;
+use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 use tokio::time::Instant;
 
 pub(super) struct Pipeline {
     limit: Duration,
+    presence: Arc<Presence>,
     /// The error for the remaining commands, after one has timed out.
     rejection: Option<RequestError>,
 }
 
 impl Pipeline {
-    pub(super) const fn new(limit: Duration) -> Self {
+    pub(super) const fn new(limit: Duration, presence: Arc<Presence>) -> Self {
         Self {
             limit,
+            presence,
             rejection: None,
         }
     }
@@ -38,6 +42,7 @@ impl Pipeline {
         }
         let started = Instant::now();
         let answer = request.await;
+        self.presence.end_request();
         if let Err(error) = &answer
             && started.elapsed() >= self.limit
         {

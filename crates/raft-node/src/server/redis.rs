@@ -7,6 +7,7 @@ mod info;
 mod large_replies;
 mod memory;
 mod own_commands;
+mod read_ahead;
 mod reads;
 mod scripts;
 mod sentinel;
@@ -22,7 +23,9 @@ use crate::RequestError;
 use crate::kv::{Reply, Spec, find, is_one_of};
 use crate::server::Settings;
 use crate::server::clients::{Clients, RESERVED_HTTP_SLOTS};
+use crate::server::outages::Outages;
 use crate::server::pipeline::{Pipeline, now_or_never};
+use crate::server::presence::Presence;
 use crate::server::redis::large_replies::LargeReplies;
 use crate::server::redis::memory::{Memory, MemoryShare};
 use crate::server::redis::scripts::{Job, JobResult, Scripts};
@@ -33,11 +36,14 @@ use crate::server::redis::writes::Writes;
 use crate::server::requests::Requests;
 use crate::server::resp::{Command, Parser, write_reply};
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Semaphore;
+use tokio::task::coop::unconstrained;
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
@@ -70,7 +76,7 @@ pub(super) async fn serve(
 ) {
     let shared = Shared::new(&settings, &requests, false);
     loop {
-        match listener.accept().await {
+        match accept(&listener, requests.outages()).await {
             Ok((stream, from)) => {
                 let Some((stream, slot)) = clients
                     .admit(stream, RESERVED_HTTP_SLOTS, TOO_MANY_CLIENTS_REPLY)
@@ -79,17 +85,15 @@ pub(super) async fn serve(
                     continue;
                 };
                 let _ = stream.set_nodelay(true);
-                let connection = Connection::new(requests.clone(), settings.clone(), shared.clone());
-                let tls = settings.tls.clone();
+                let (requests, settings, shared) = (requests.clone(), settings.clone(), shared.clone());
                 tokio::spawn(async move {
                     let run = async {
-                        match tls {
+                        match &settings.tls {
                             Some(tls) => {
-                                connection
-                                    .run(tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS_REPLY).await?)
-                                    .await
+                                let stream = tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS_REPLY).await?;
+                                Connection::run(stream, requests, settings, shared).await
                             }
-                            None => connection.run(stream).await,
+                            None => Connection::run(stream, requests, settings, shared).await,
                         }
                     };
                     if let Err(error) = run.await {
@@ -106,9 +110,20 @@ pub(super) async fn serve(
     }
 }
 
+/// After a freeze, the clients that wait to be accepted may have sent their commands long ago.
+async fn accept(listener: &TcpListener, outages: &Outages) -> io::Result<(TcpStream, SocketAddr)> {
+    if outages.is_waking()
+        && let Some(waiting) = now_or_never(unconstrained(listener.accept()))
+    {
+        return waiting.inspect(|_| outages.keep_waking());
+    }
+    listener.accept().await
+}
+
 /// What the connections of a server share.
 pub(super) struct Shared {
     memory: Arc<Memory>,
+    read_ahead_bytes: Arc<Semaphore>,
     large_replies: LargeReplies,
     scripts: Scripts,
     connections: AtomicU64,
@@ -125,6 +140,7 @@ impl Shared {
     pub(super) fn new(settings: &Settings, requests: &Requests, is_simulated: bool) -> Arc<Self> {
         Arc::new(Self {
             memory: Memory::new(settings.redis_memory_bytes),
+            read_ahead_bytes: Arc::new(Semaphore::new(read_ahead::SHARED_BYTES_MAX)),
             large_replies: LargeReplies::new(settings.limit),
             scripts: Scripts::start(requests, is_simulated),
             connections: AtomicU64::new(0),
@@ -160,6 +176,7 @@ pub(super) struct Connection {
     held: Option<Result<Command, &'static str>>,
     subscriptions: Subscriptions,
     pipeline: Pipeline,
+    presence: Arc<Presence>,
     is_closing: bool,
 }
 
@@ -170,13 +187,18 @@ impl Drop for Connection {
 }
 
 impl Connection {
-    pub(super) fn new(requests: Requests, settings: Arc<Settings>, shared: Arc<Shared>) -> Self {
+    fn new<S>(socket: &Socket<S>, requests: Requests, settings: Arc<Settings>, shared: Arc<Shared>) -> Self {
+        let presence = Arc::new(Presence::new(
+            requests.outages().clone(),
+            socket.reader.close_detector(),
+        ));
         let id = shared.connections.fetch_add(1, Ordering::Relaxed) + 1;
         shared.connected.fetch_add(1, Ordering::Relaxed);
         Self {
             requests,
             unauthenticated_since: settings.needed_password().map(|_| Instant::now()),
-            pipeline: Pipeline::new(settings.limit),
+            pipeline: Pipeline::new(settings.limit, presence.clone()),
+            presence,
             settings,
             share: shared.memory.share(id),
             shared,
@@ -195,14 +217,21 @@ impl Connection {
         }
     }
 
-    pub(super) async fn run(mut self, stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
-        let (mut socket, evicted) = (Socket::new(stream), self.share.evicted.clone());
+    pub(super) async fn run(
+        stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+        requests: Requests,
+        settings: Arc<Settings>,
+        shared: Arc<Shared>,
+    ) -> io::Result<()> {
+        let mut socket = Socket::new(stream, shared.read_ahead_bytes.clone());
+        let mut connection = Self::new(&socket, requests, settings, shared);
+        let evicted = connection.share.evicted.clone();
         tokio::select! {
             biased;
-            () = evicted.notified() => self.evict(&mut socket),
-            result = self.serve(&mut socket) => result?,
+            () = evicted.notified() => connection.evict(&mut socket),
+            result = connection.serve(&mut socket) => result?,
         }
-        drop(self);
+        drop(connection);
         socket.close().await
     }
 
@@ -296,6 +325,7 @@ impl Connection {
 
     async fn run_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
         let (mut count, mut bytes) = (0, 0);
+        self.presence.begin_batch();
         self.answer_reads(&mut socket.out).await;
         while !self.is_closing
             && (count > 0 || self.reads.is_empty() && self.scripts.is_empty())
@@ -332,6 +362,9 @@ impl Connection {
         self.count_memory(socket, self.reads.iter().map(Command::memory_bytes).sum());
         let has_unread = self.pipeline.has_timed_out() && socket.has_input();
         self.pipeline.resume(has_unread, &self.requests).await;
+        self.presence.forget_delay_if(|| {
+            !self.has_commands(socket) && !self.parser.is_inside_command() && socket.reader.is_drained()
+        });
         if count > 1 {
             // Commands such as `ECHO` never wait, so a long pipeline would keep this thread from other clients.
             yield_now().await;
@@ -429,10 +462,14 @@ impl Connection {
     async fn run_jobs(&mut self, jobs: &[Arc<Job>]) -> Vec<JobResult> {
         let mut submitted = 0;
         let run = async {
-            self.shared.scripts.run(jobs).await.map_err(|failed| {
-                submitted = failed.submitted;
-                failed.error
-            })
+            self.shared
+                .scripts
+                .run(jobs, &self.presence)
+                .await
+                .map_err(|failed| {
+                    submitted = failed.submitted;
+                    failed.error
+                })
         };
         let done = self.pipeline.run(run).await;
         done.unwrap_or_else(|error| {

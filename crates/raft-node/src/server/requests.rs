@@ -4,6 +4,8 @@ use crate::clock::SETTLE_TIMEOUT;
 use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::mutex::lock;
 use crate::server::Settings;
+use crate::server::outages::Outages;
+use crate::server::presence::Presence;
 use crate::server::turns::Turns;
 use crate::{Node, RequestError};
 use raft::Status;
@@ -43,6 +45,7 @@ pub(super) struct Requests {
     /// The node has applied all that was committed before its start.
     has_caught_up: Arc<AtomicBool>,
     turns: Arc<Turns>,
+    outages: Arc<Outages>,
 }
 
 /// The replies to the first of some writes, or their errors.
@@ -56,6 +59,7 @@ impl Requests {
             data_differs: Arc::default(),
             has_caught_up: Arc::default(),
             turns: Arc::default(),
+            outages: Arc::default(),
         }
     }
 
@@ -69,6 +73,10 @@ impl Requests {
 
     pub(super) fn turns(&self) -> &Turns {
         &self.turns
+    }
+
+    pub(super) const fn outages(&self) -> &Arc<Outages> {
+        &self.outages
     }
 
     pub(super) fn is_leader(&self) -> bool {
@@ -101,9 +109,14 @@ impl Requests {
     }
 
     /// Submits one write: see [`Requests::submit_all`].
-    pub(super) async fn submit(&self, request: &Request<'_>) -> Result<Reply, RequestError> {
+    pub(super) async fn submit(
+        &self,
+        request: &Request<'_>,
+        client: &Presence,
+    ) -> Result<Reply, RequestError> {
         let (answers, has_id) = (Answers::default(), matches!(request, Request::Once { .. }));
-        self.submit_all(&[request.encode()], has_id, &answers).await?;
+        self.submit_all(&[request.encode()], has_id, client, &answers)
+            .await?;
         lock(&answers).pop().unwrap_or(Err(RequestError::Unknown))
     }
 
@@ -111,10 +124,12 @@ impl Requests {
     ///
     /// A write is retried if it certainly had no effect, for example during an election, and no later one may have run.
     /// A single write that `has_id` is also retried if its outcome is unknown, because it cannot run twice.
+    /// Nothing is submitted or retried after the client has left.
     pub(super) async fn submit_all(
         &self,
         writes: &[Vec<u8>],
         has_id: bool,
+        client: &Presence,
         answers: &Answers,
     ) -> Result<(), RequestError> {
         self.check_writable()?;
@@ -125,9 +140,10 @@ impl Requests {
         let attempt = || async {
             // A retry begins with one write. Otherwise a later one could succeed where the first still fails.
             if is_retry.swap(true, Ordering::Relaxed) {
-                self.submit_next(writes, 1, has_id, answers).await?;
+                self.submit_next(writes, 1, has_id, client, answers).await?;
             }
-            self.submit_next(writes, usize::MAX, has_id, answers).await
+            self.submit_next(writes, usize::MAX, has_id, client, answers)
+                .await
         };
         self.with_retries(started, has_id, attempt).await
     }
@@ -138,13 +154,22 @@ impl Requests {
         writes: &[Vec<u8>],
         count: usize,
         has_id: bool,
+        client: &Presence,
         answers: &Answers,
     ) -> Result<(), RequestError> {
-        let next = writes.iter().skip(lock(answers).len()).take(count);
-        let open: Vec<_> = next.map(|bytes| self.node.submit(bytes).into_future()).collect();
+        let answered = lock(answers).len();
+        if answered == writes.len() {
+            return Ok(());
+        }
+        let wanted_at = self.begin_check().await;
+        if client.has_left() {
+            return Err(RequestError::Abandoned);
+        }
+        let submit = |bytes: &Vec<u8>| self.node.submit_wanted(bytes, wanted_at).into_future();
+        let open: Vec<_> = writes.iter().skip(answered).take(count).map(submit).collect();
         let mut failed = Vec::new();
         for answer in open {
-            match answer.await {
+            match answer.await.inspect_err(|error| self.note_failure(error)) {
                 Err(error) if error.is_safe_to_repeat() || has_id && error == RequestError::Unknown => {
                     failed.push(error);
                 }
@@ -157,12 +182,43 @@ impl Requests {
         failed.into_iter().next().map_or(Ok(()), Err)
     }
 
-    /// Submits the transaction of some scripts. They run again instead of a retry.
-    pub(super) async fn submit_without_retry(&self, transaction: &[u8]) -> Result<Reply, RequestError> {
+    /// Submits the transaction of some scripts, unless `has_left` says so of one of their clients. They run again instead
+    /// of a retry.
+    pub(super) async fn submit_without_retry(
+        &self,
+        transaction: &[u8],
+        has_left: impl FnOnce() -> bool,
+    ) -> Result<Reply, RequestError> {
         self.check_writable()?;
         self.wait_for_version(Instant::now()).await;
-        let answer = timeout(self.limit, self.node.submit(transaction).into_future()).await;
-        Ok(Reply::decode(&answer.unwrap_or(Err(RequestError::Unknown))?))
+        let wanted_at = self.begin_check().await;
+        if has_left() {
+            return Err(RequestError::Abandoned);
+        }
+        let answer = self.node.submit_wanted(transaction, wanted_at).into_future();
+        let answer = timeout(self.limit, answer)
+            .await
+            .unwrap_or(Err(RequestError::Unknown));
+        Ok(Reply::decode(
+            &answer.inspect_err(|error| self.note_failure(error))?,
+        ))
+    }
+
+    /// Prepares a check of a client's connection. Returns a time before it, so that the engine notices any later freeze.
+    async fn begin_check(&self) -> std::time::Instant {
+        let now = self.node.now();
+        self.outages.wait_for_sockets().await;
+        now
+    }
+
+    /// Clients that follow Sentinel leave when the leader changes, however short their wait has been.
+    fn note_failure(&self, error: &RequestError) {
+        if matches!(
+            error,
+            RequestError::NoLeader | RequestError::NotApplied | RequestError::Unknown
+        ) {
+            self.outages.note_lost_leader();
+        }
     }
 
     /// When the last member has been updated, waits for the new command version, so that the request does not get
@@ -275,6 +331,9 @@ impl Requests {
         loop {
             // Limit the wait, because the leader may have crashed before it answered.
             let answer = timeout(attempt_timeout.min(time_left()), send()).await;
+            if let Ok(Err(error)) = &answer {
+                self.note_failure(error);
+            }
             let answer = answer.unwrap_or_else(|_| {
                 attempt_timeout = attempt_timeout.saturating_mul(2);
                 Err(RequestError::Unknown)
@@ -289,7 +348,10 @@ impl Requests {
             }
             // Do not retry if an operator has paused or removed this node: the client should ask another
             // node.
-            let is_final = matches!(error, RequestError::Paused | RequestError::NotAMember);
+            let is_final = matches!(
+                error,
+                RequestError::Paused | RequestError::NotAMember | RequestError::Abandoned
+            );
             let retries = !is_final && (is_idempotent || !may_have_run);
             if retries {
                 sleep(pause.min(time_left())).await;
@@ -366,9 +428,18 @@ impl Requests {
             .is_ok()
     }
 
-    /// Runs periodic tasks. Every node votes on the data. The leader also deletes expired keys and ids, writes
-    /// its quota to the log, and starts the comparisons.
+    /// Runs periodic tasks until the node has stopped.
     pub(super) async fn maintain(self, settings: Arc<Settings>) {
+        tokio::select! {
+            biased;
+            () = self.outages.watch_for_freezes(|| self.node.election_timeout()) => {}
+            () = self.maintain_store(&settings) => {}
+        }
+    }
+
+    /// Every node votes on the data. The leader also deletes expired keys and ids, writes its quota to the log, and
+    /// starts the comparisons.
+    async fn maintain_store(&self, settings: &Settings) {
         let mut compared = Instant::now();
         let (mut pause, mut votes, mut is_observing) = (EXPIRY_CHECK_INTERVAL, None, false);
         loop {

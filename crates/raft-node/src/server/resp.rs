@@ -79,6 +79,10 @@ impl Parser {
         self.command.memory_bytes() + self.line.len()
     }
 
+    pub(super) const fn is_inside_command(&self) -> bool {
+        self.words_left > 0 || self.bytes_left > 0 || !self.line.is_empty()
+    }
+
     /// Consumes `input` up to the end of the next command, which has at least one word. Returns `None` if more
     /// bytes are needed. An error is sent to the client, and its connection is then closed.
     pub(super) fn next(

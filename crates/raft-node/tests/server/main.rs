@@ -1,6 +1,7 @@
 //! Tests of the server through its Redis and HTTP ports, with three nodes in one process.
 
 mod faults;
+mod given_up;
 mod http;
 mod redis;
 #[cfg(feature = "scripts")]

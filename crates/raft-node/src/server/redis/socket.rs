@@ -3,9 +3,12 @@
 use crate::server::close;
 use crate::server::pipeline::now_or_never;
 use crate::server::redis::Buffer;
+use crate::server::redis::read_ahead::ReadAhead;
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, WriteHalf};
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 const READ_BYTES: usize = 16 << 10;
@@ -13,7 +16,7 @@ const READ_BYTES: usize = 16 << 10;
 const LAST_REPLIES_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Socket<S> {
-    reader: ReadHalf<S>,
+    pub(super) reader: ReadAhead,
     writer: WriteHalf<S>,
     received: Vec<u8>,
     pub(super) input: Buffer,
@@ -25,10 +28,13 @@ pub(super) struct Socket<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
-    pub(super) fn new(stream: S) -> Self {
+    pub(super) fn new(stream: S, read_ahead_bytes: Arc<Semaphore>) -> Self
+    where
+        S: Send + 'static,
+    {
         let (reader, writer) = tokio::io::split(stream);
         Self {
-            reader,
+            reader: ReadAhead::new(reader, read_ahead_bytes),
             writer,
             received: Vec::with_capacity(READ_BYTES),
             input: Buffer::default(),
@@ -102,6 +108,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     pub(super) async fn close(self) -> io::Result<()> {
         drop((self.input, self.out));
         // Closing TLS writes, so it can wait for a client that does not read.
-        timeout(LAST_REPLIES_TIMEOUT, close(self.reader.unsplit(self.writer))).await?
+        timeout(
+            LAST_REPLIES_TIMEOUT,
+            close(tokio::io::join(self.reader, self.writer)),
+        )
+        .await?
     }
 }

@@ -122,7 +122,12 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
     let shared = Shared::new(&settings, &requests, false);
     let send = |commands: String| {
         let (mut client, server) = tokio::io::duplex(1 << 20);
-        tokio::spawn(Connection::new(requests.clone(), settings.clone(), shared.clone()).run(server));
+        tokio::spawn(Connection::run(
+            server,
+            requests.clone(),
+            settings.clone(),
+            shared.clone(),
+        ));
         tokio::spawn(async move {
             client.write_all(commands.as_bytes()).await.unwrap();
             read_all(client).await
@@ -175,9 +180,9 @@ async fn writes_that_have_arrived_run_as_one_batch() {
     let (mut client, server) = tokio::io::duplex(1 << 20);
     let writes = format!("SET a {}\n", "x".repeat(1_000)).repeat(200);
     client.write_all(writes.as_bytes()).await.unwrap();
-    let mut socket = Socket::new(server);
+    let mut socket = Socket::new(server, shared.read_ahead_bytes.clone());
     socket.transfer(true).await.unwrap();
-    Connection::new(requests, settings, shared)
+    Connection::new(&socket, requests, settings, shared)
         .run_batch(&mut socket)
         .await;
     assert_eq!(socket.out.len(), 200 * b"+OK\r\n".len());

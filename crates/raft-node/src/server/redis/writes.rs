@@ -53,7 +53,7 @@ impl Connection {
             let _turn = (self.shared.large_replies)
                 .turn_for(request, &self.requests)
                 .await?;
-            self.requests.submit(request).await
+            self.requests.submit(request, &self.presence).await
         };
         answer(self.pipeline.run(submit).await)
     }
@@ -66,7 +66,7 @@ impl Connection {
         let (writes, answers) = (std::mem::take(&mut self.writes).requests, Answers::default());
         let ended = self
             .pipeline
-            .run(self.requests.submit_all(&writes, false, &answers))
+            .run(self.requests.submit_all(&writes, false, &self.presence, &answers))
             .await;
         let mut answers = answers.into_inner().unwrap_or_else(PoisonError::into_inner);
         if let Err(error) = ended {

@@ -6,6 +6,7 @@ mod checks;
 mod clients;
 mod clocks;
 mod disasters;
+mod given_up;
 mod history;
 mod lifetimes;
 mod redis;

@@ -105,7 +105,7 @@ fn simulated_clusters_with_uneven_clocks_end_no_key_early() {
 }
 
 /// Returns the leader, then its followers.
-fn roles(cluster: &Cluster) -> Option<[NodeId; 3]> {
+pub(super) fn roles(cluster: &Cluster) -> Option<[NodeId; 3]> {
     let leader = cluster.leader()?.id().0;
     Some([leader, leader % 3 + 1, (leader + 1) % 3 + 1].map(NodeId))
 }

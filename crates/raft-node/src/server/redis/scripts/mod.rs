@@ -48,6 +48,7 @@ pub(super) use job::{Job, JobResult, Step};
 
 use crate::RequestError;
 use crate::kv::{Reply, is_one_of};
+use crate::server::presence::Presence;
 use crate::server::redis::scripts::cache::Cache;
 use crate::server::redis::scripts::contended::{CONTENDED_QUEUE_COUNT, Contended};
 use crate::server::redis::scripts::job::Call;
@@ -155,8 +156,8 @@ impl Scripts {
     }
 
     /// Runs some of the first jobs, at least one, in order and each atomically. An error is for all jobs.
-    pub(super) async fn run(&self, jobs: &[Arc<Job>]) -> Answer {
-        let (client, answer) = Client::new(jobs.into());
+    pub(super) async fn run(&self, jobs: &[Arc<Job>], presence: &Arc<Presence>) -> Answer {
+        let (client, answer) = Client::new(jobs.into(), presence.clone());
         let _ = self.short.send(client);
         let stopped = |submitted| Failed {
             error: RequestError::Stopped,
@@ -166,7 +167,7 @@ impl Scripts {
         if !done.is_empty() {
             return Ok(done);
         }
-        let (client, answer) = Client::new(jobs[..1].into());
+        let (client, answer) = Client::new(jobs[..1].into(), presence.clone());
         let kind = Kind::Long { needs_turn: false };
         let mut queue = Queue::new(kind, self.requests.clone(), self.threads.clone());
         Box::pin(queue.serve_from(client)).await;

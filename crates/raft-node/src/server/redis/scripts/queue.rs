@@ -5,6 +5,7 @@
 
 use crate::RequestError;
 use crate::kv::{KeyValue, Reply, Request, View};
+use crate::server::presence::Presence;
 use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Outcome, StopReason};
 use crate::server::redis::scripts::budget::{LONG_LIMITS, SHORT_LIMITS, Timer};
 use crate::server::redis::scripts::contended::Contended;
@@ -39,6 +40,7 @@ pub(in crate::server::redis) struct Failed {
 /// A connection that waits for its jobs.
 pub(super) struct Client {
     jobs: Jobs,
+    presence: Arc<Presence>,
     arrived: Instant,
     /// The keys for its turn.
     keys: Keys,
@@ -48,10 +50,11 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(jobs: Jobs) -> (Self, oneshot::Receiver<Answer>) {
+    pub(super) fn new(jobs: Jobs, presence: Arc<Presence>) -> (Self, oneshot::Receiver<Answer>) {
         let (answer, receiver) = oneshot::channel();
         let client = Self {
             jobs,
+            presence,
             arrived: Instant::now(),
             keys: Keys::default(),
             shared_keys: None,
@@ -76,6 +79,11 @@ impl Client {
         let declared = self.jobs.iter().flat_map(|job| job.keys());
         (outcome.keys.iter().map(|key| &**key).chain(declared)).for_each(|key| self.keys.add(key));
     }
+}
+
+/// Scripts that only read are answered in any case.
+fn is_abandoned((client, outcome): &(Client, Outcome)) -> bool {
+    outcome.has_changes && client.presence.has_left()
 }
 
 /// A turn that was asked for. Dropping it ends it, unless a transaction has.
@@ -349,7 +357,7 @@ impl Queue {
             Changes::Transaction {
                 bytes,
                 needs_version_3,
-            } => self.commit(bytes, *needs_version_3).await,
+            } => self.commit(bytes, *needs_version_3, &ran).await,
         };
         match reply {
             Ok(Reply::Nothing) => return self.resolve_conflict(ran, attempt).await,
@@ -363,6 +371,12 @@ impl Queue {
                     self.is_long().then(|| JobResult::Refused(error.clone())),
                 )));
             }),
+            // The transaction has the changes of all these clients, so the others run again.
+            Err(error @ RequestError::Abandoned) => {
+                let (gone, again): (Vec<_>, Vec<_>) = ran.into_iter().partition(is_abandoned);
+                (gone.into_iter()).for_each(|(client, _)| client.fail(error.clone(), 0));
+                self.retry(again, NextAttempt::Retry);
+            }
             Err(error) => {
                 let is_transient = error.is_safe_to_repeat() && self.requests.check_writable().is_ok();
                 let (again, failed): (Vec<_>, Vec<_>) =
@@ -409,13 +423,19 @@ impl Queue {
         Some(client)
     }
 
-    async fn commit(&mut self, transaction: &[u8], needs_version_3: bool) -> Result<Reply, RequestError> {
+    async fn commit(
+        &mut self,
+        transaction: &[u8],
+        needs_version_3: bool,
+        ran: &[(Client, Outcome)],
+    ) -> Result<Reply, RequestError> {
         if needs_version_3 && self.requests.node().cluster_version() < 3 {
             let text =
                 "ERR a script can write after KEYS, SCAN, DBSIZE or FLUSHDB only when all nodes are updated";
             return Ok(Reply::Error(text.to_owned()));
         }
-        let reply = self.requests.submit_without_retry(transaction).await?;
+        let has_left = || ran.iter().any(is_abandoned);
+        let reply = self.requests.submit_without_retry(transaction, has_left).await?;
         self.committed = Some(Instant::now());
         if let (Some(turn), Reply::List(_)) = (&mut self.turn, &reply) {
             turn.has_ended = true;

@@ -1,0 +1,137 @@
+//! Finds out whether a client has closed its connection. The end of a stream comes after all unread commands, so these
+//! are read ahead and kept for the connection.
+
+use crate::mutex::lock;
+use crate::server::pipeline::now_or_never;
+use crate::server::redis::Buffer;
+use std::io;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex};
+use std::task::{Context, Poll};
+use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::task::coop::unconstrained;
+
+/// For all clients together. Linux holds up to 10 MiB of a connection that its client has closed.
+pub(super) const SHARED_BYTES_MAX: usize = 16 << 20;
+/// A client can always have one read of this size, however much the others have.
+const READ_BYTES: u16 = 16 << 10;
+
+/// The reading half of a client's stream.
+pub(super) struct ReadAhead(Arc<Mutex<State>>);
+
+struct State {
+    reader: Box<dyn AsyncRead + Send + Unpin>,
+    ahead: Buffer,
+    is_closed: bool,
+    shared_bytes: Arc<Semaphore>,
+    /// The part of `shared_bytes` that `ahead` takes.
+    permits: Vec<OwnedSemaphorePermit>,
+}
+
+impl ReadAhead {
+    /// `shared_bytes` has a permit for each byte that all clients may read ahead.
+    pub(super) fn new(reader: impl AsyncRead + Send + Unpin + 'static, shared_bytes: Arc<Semaphore>) -> Self {
+        Self(Arc::new(Mutex::new(State {
+            reader: Box::new(reader),
+            ahead: Buffer::default(),
+            is_closed: false,
+            shared_bytes,
+            permits: Vec::new(),
+        })))
+    }
+
+    /// Returns a function that says whether the client has closed the connection. It replaces the stream's waker, so
+    /// call it only while the connection does not wait for input.
+    pub(super) fn close_detector(&self) -> impl Fn() -> bool + Send + Sync + use<> {
+        let state = Arc::downgrade(&self.0);
+        move || (state.upgrade()).is_none_or(|state| lock(&state).fill().is_closed)
+    }
+
+    pub(super) fn is_drained(&self) -> bool {
+        lock(&self.0).fill().ahead.is_empty()
+    }
+}
+
+impl State {
+    /// Reads what has arrived, without waiting.
+    fn fill(&mut self) -> &Self {
+        let mut bytes = vec![0; READ_BYTES.into()];
+        while !self.is_closed && self.reserve() {
+            // Tokio would otherwise interrupt a busy task, which looks as if nothing had arrived.
+            match now_or_never(unconstrained(self.reader.read(&mut bytes))) {
+                Some(Ok(0) | Err(_)) => self.is_closed = true,
+                Some(Ok(count)) => self.ahead.push(&bytes[..count]),
+                None => break,
+            }
+        }
+        self.release();
+        self
+    }
+
+    fn permits_needed(&self) -> usize {
+        self.ahead.len() / usize::from(READ_BYTES)
+    }
+
+    /// Returns whether there is room for another read.
+    fn reserve(&mut self) -> bool {
+        if self.permits.len() < self.permits_needed() {
+            let permit = self
+                .shared_bytes
+                .clone()
+                .try_acquire_many_owned(READ_BYTES.into());
+            self.permits.extend(permit);
+        }
+        self.permits.len() >= self.permits_needed()
+    }
+
+    fn release(&mut self) {
+        self.permits.truncate(self.permits_needed());
+    }
+}
+
+impl AsyncRead for ReadAhead {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        out: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let mut state = lock(&self.0);
+        if state.ahead.is_empty() && !state.is_closed {
+            return Pin::new(&mut state.reader).poll_read(context, out);
+        }
+        let count = state.ahead.front().len().min(out.remaining());
+        out.put_slice(&state.ahead.front()[..count]);
+        state.ahead.consume(count);
+        state.release();
+        Poll::Ready(Ok(()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::AsyncWriteExt;
+
+    #[tokio::test]
+    async fn clients_share_one_limit_and_get_their_bytes_in_order() {
+        let shared_bytes = Arc::new(Semaphore::new(100 << 10));
+        let sent: Vec<u8> = (0..=250).cycle().take(90 << 10).collect();
+        let closed_after = async |bytes: &[u8]| {
+            let (mut client, server) = tokio::io::duplex(1 << 20);
+            client.write_all(bytes).await.unwrap();
+            ReadAhead::new(server, shared_bytes.clone())
+        };
+        let mut large = [closed_after(&sent).await, closed_after(&sent).await];
+        assert!(large[0].close_detector()());
+        assert!(!large[1].close_detector()());
+        assert!(closed_after(b"SET x 1\r\n").await.close_detector()());
+        for reader in &mut large {
+            assert!(reader.close_detector()());
+            let mut received = Vec::new();
+            reader.read_to_end(&mut received).await.unwrap();
+            assert_eq!(received, sent);
+        }
+        assert_eq!(shared_bytes.available_permits(), 100 << 10);
+    }
+}

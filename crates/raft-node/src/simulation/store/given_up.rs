@@ -1,0 +1,153 @@
+//! Checks which delays make a node drop the writes of a client that has closed its connection.
+
+use crate::RequestError;
+use crate::kv::Request;
+use crate::simulation::store::Cluster;
+use crate::simulation::store::lifetimes::run_quietly;
+use crate::simulation::store::uneven_clocks::roles;
+use raft::NodeId;
+use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
+use tokio::time::{Instant, advance, sleep};
+
+const DROPPED: &str = "-TRYAGAIN the write was dropped";
+const SCRIPT: &str = "EVAL \"return redis.call('INCR', 'x')\" 0\n";
+
+/// Each ends with a reply of `:1` if it runs on an empty store.
+fn writes() -> Vec<&'static str> {
+    let plain = [
+        "INCR x\n",
+        "GET y\nINCR x\n",
+        "MULTI\nINCR x\nEXEC\n",
+        "ONCE 1 INCR x\n",
+    ];
+    (plain
+        .into_iter()
+        .chain(cfg!(feature = "scripts").then_some(SCRIPT)))
+    .collect()
+}
+
+async fn send(cluster: &Cluster, node: NodeId, commands: &str) -> DuplexStream {
+    let mut client = cluster.server(node).running.as_mut().unwrap().server.connect();
+    client.write_all(commands.as_bytes()).await.unwrap();
+    client
+}
+
+/// Closes the sending side at once, and returns the last reply.
+async fn close(mut client: DuplexStream) -> String {
+    let mut replies = String::new();
+    client.shutdown().await.unwrap();
+    client.read_to_string(&mut replies).await.unwrap();
+    replies.lines().last().unwrap().to_owned()
+}
+
+/// No task runs meanwhile, on any node. The leader stays if that is shorter than the longest election timeout.
+async fn freeze() {
+    advance(Duration::from_millis(160)).await;
+}
+
+#[test]
+fn write_that_was_unread_during_a_freeze_is_dropped() {
+    for (write, role) in writes().into_iter().flat_map(|write| [(write, 0), (write, 1)]) {
+        run_quietly(async move |cluster| {
+            let node = roles(cluster)?[role];
+            let mut client = send(cluster, node, "").await;
+            sleep(Duration::from_secs(1)).await;
+            client.write_all(write.as_bytes()).await.unwrap();
+            freeze().await;
+            let reply = close(client).await;
+            assert!(reply.starts_with(DROPPED), "{write}: {reply}");
+            sleep(Duration::from_secs(1)).await;
+            assert_eq!(close(send(cluster, node, write).await).await, ":1", "{write}");
+            Some(())
+        });
+    }
+}
+
+#[test]
+fn client_that_stays_through_a_freeze_can_close_after_its_next_write() {
+    run_quietly(async move |cluster| {
+        let mut client = send(cluster, NodeId(1), "ONCE 1 INCR x\n").await;
+        freeze().await;
+        let mut reply = [0; 4];
+        client.read_exact(&mut reply).await.unwrap();
+        assert_eq!(&reply, b":1\r\n");
+        sleep(Duration::from_millis(500)).await;
+        client.write_all(b"INCR x\n").await.unwrap();
+        assert_eq!(close(client).await, ":2");
+        Some(())
+    });
+}
+
+#[test]
+fn write_is_dropped_after_a_change_of_leader_however_quick() {
+    // A read could outlast the transfer, so that the write behind it would not notice.
+    for write in ["INCR x\n", "MULTI\nINCR x\nEXEC\n"] {
+        run_quietly(async move |cluster| {
+            let [leader, next, _] = roles(cluster)?;
+            cluster.leader()?.transfer_leadership(next).await.ok()?;
+            let reply = close(send(cluster, leader, write).await).await;
+            assert!(reply.starts_with(DROPPED), "{write}: {reply}");
+            Some(())
+        });
+    }
+}
+
+#[cfg(feature = "scripts")]
+#[test]
+fn script_of_a_closed_client_waits_for_one_turn_but_not_for_several() {
+    use crate::kv::Reply;
+    use crate::server::turns::{Keys, Turns};
+    use crate::simulation::store::lifetimes::ask;
+    for (turn_count, expected) in [(1, ":1"), (3, DROPPED)] {
+        run_quietly(async move |cluster| {
+            let (turns, mut keys, leader) = (Turns::default(), Keys::default(), cluster.leader()?);
+            keys.add(b"x");
+            for _ in 0..turn_count {
+                leader.submit(&turns.new_id(99).request(&keys)).await.ok()?;
+            }
+            sleep(Duration::from_millis(300)).await;
+            let closing = send(cluster, leader.id(), SCRIPT).await;
+            // These two share an attempt.
+            let (reply, staying) = tokio::join!(close(closing), async {
+                sleep(Duration::from_millis(1)).await;
+                ask(
+                    cluster,
+                    leader.id().0,
+                    "EVAL return(redis.call('INCRBY','x',10)) 0",
+                )
+                .await
+            });
+            assert!(reply.starts_with(expected), "{reply}");
+            assert_eq!(staying?, Reply::Number(10 + i64::from(expected == ":1")));
+            Some(())
+        });
+    }
+}
+
+#[test]
+fn healthy_node_runs_all_of_a_closed_pipeline_that_takes_seconds() {
+    run_quietly(async move |cluster| {
+        let [_, follower, _] = roles(cluster)?;
+        cluster.network.state().extra_delay_ms = 10;
+        let (started, pipeline) = (Instant::now(), "MULTI\nINCR x\nEXEC\n".repeat(200));
+        assert_eq!(close(send(cluster, follower, &pipeline).await).await, ":200");
+        assert!(started.elapsed() > Duration::from_secs(2));
+        Some(())
+    });
+}
+
+#[test]
+fn follower_does_not_forward_a_write_that_has_waited_in_its_engine() {
+    run_quietly(async move |cluster| {
+        let [leader, follower, _] = roles(cluster)?;
+        for (node, expected) in [(follower, Err(RequestError::NotApplied)), (leader, Ok(()))] {
+            let node = cluster.node(node)?;
+            let wanted_at = node.now();
+            sleep(Duration::from_millis(160)).await;
+            let answer = node.submit_wanted(&Request::Tick.encode(), wanted_at).await;
+            assert_eq!(answer.map(drop), expected);
+        }
+        Some(())
+    });
+}
