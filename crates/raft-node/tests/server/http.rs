@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 fn watch(cluster: &Servers, node: usize, query: &str) -> Connection {
     let request = format!("GET /v1/watch?{query} HTTP/1.0\n\n");
     let mut watch = Connection::open(cluster.http_address(node), &request);
-    watch.until("\r\n\r\n");
+    let head = watch.until("\r\n\r\n");
+    // Without it, nginx holds the events back.
+    assert!(head.contains("x-accel-buffering: no"), "{head}");
     watch
 }
 

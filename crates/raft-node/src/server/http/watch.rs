@@ -10,7 +10,7 @@ use crate::server::requests::Requests;
 use axum::body::Body;
 use axum::extract::{Query, State};
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
-use axum::http::{HeaderMap, Uri};
+use axum::http::{HeaderMap, HeaderName, Uri};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use std::sync::Arc;
@@ -82,7 +82,12 @@ pub(super) async fn watch(
     } else {
         (from, position(from))
     };
-    let headers = [(CONTENT_TYPE, "text/event-stream"), (CACHE_CONTROL, "no-cache")];
+    let headers = [
+        (CONTENT_TYPE, "text/event-stream"),
+        (CACHE_CONTROL, "no-cache"),
+        // By default, nginx holds a response back until its buffer is full.
+        (HeaderName::from_static("x-accel-buffering"), "no"),
+    ];
     let events = events(api, failure, parameters::key(&uri, "prefix"), index, first);
     Ok((headers, Body::from_stream(events)).into_response())
 }
