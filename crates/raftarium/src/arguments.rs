@@ -2,4 +2,5 @@
 
 pub(crate) mod by_name;
 pub(crate) mod cluster;
+pub(crate) mod free_words;
 pub(crate) mod values;

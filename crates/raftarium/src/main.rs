@@ -238,7 +238,7 @@ fn main() -> ExitCode {
         command,
         common,
         color,
-    } = match Args::try_parse() {
+    } = match arguments::free_words::parse(&Vec::from_iter(std::env::args_os())) {
         Ok(args) => args,
         Err(error) => return print_parse_error(&error),
     };

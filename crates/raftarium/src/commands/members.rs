@@ -11,6 +11,7 @@ use crate::nodes::client::{Client, check, has_same_leader, refusal};
 use crate::output::quote;
 use crate::output::terminal::{self, BOLD, note, say};
 use crate::{CommonOptions, Outcome, interruptible};
+use clap::ValueHint;
 use serde_json::{Value, json as object};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -63,8 +64,9 @@ enum Change {
     /// Print each new leader and each change of the members, and run a program for it.
     Watch {
         /// Program to run, with its arguments. It gets the environment variables RAFTARIUM_LEADER and
-        /// RAFTARIUM_MEMBERS, and the output of `members --json` on its standard input.
-        #[arg(value_name = "PROGRAM", trailing_var_arg = true, allow_hyphen_values = true)]
+        /// RAFTARIUM_MEMBERS, and the output of `members --json` on its standard input. Put options before
+        /// it.
+        #[arg(value_name = "PROGRAM", trailing_var_arg = true, value_hint = ValueHint::CommandWithArguments)]
         program: Vec<OsString>,
     },
 }

@@ -39,8 +39,9 @@ pub(crate) struct Args {
     /// Start with this node [default: the first one that answers].
     #[arg(short, long, value_name = "N")]
     node: Option<u32>,
-    /// Command with its arguments, such as `set x 5`.
-    #[arg(value_name = "COMMAND", trailing_var_arg = true, allow_hyphen_values = true)]
+    /// Command with its arguments, such as `set x 5`. Put options before it. If an argument looks like one of
+    /// them, put `--` before the command.
+    #[arg(value_name = "COMMAND", trailing_var_arg = true)]
     command: Vec<OsString>,
 }
 

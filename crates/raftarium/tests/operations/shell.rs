@@ -1,7 +1,7 @@
 //! Tests `raftarium shell` with single commands, with commands from a pipe and at a prompt, and after its
 //! node has stopped.
 
-use crate::Cluster;
+use crate::{Cluster, assert_refused};
 use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
 #[cfg(target_os = "linux")]
@@ -16,6 +16,7 @@ fn shell_runs_one_command_and_reports_its_outcome() {
     };
     let done = |out: &str| (Some(0), out.to_owned(), String::new());
     assert_eq!(ran("shell set x -5"), done("OK\n"));
+    assert_refused(&cluster.run("shell del x -c other.toml"), &["`-c`", "`--`"]);
     assert_eq!(ran("shell get x"), done("-5\n"));
     assert_eq!(ran("shell --json mget x y"), done("[\"-5\",null]\n"));
     assert_eq!(ran("shell get y"), (Some(1), String::new(), String::new()));
