@@ -1,5 +1,5 @@
-//! Logger of a node: writes lines to standard error, with the time and the node, in a different colour for
-//! each node.
+//! Logger of a node: writes lines to standard error, with the date, the time and the node, in a different
+//! colour for each node.
 
 use crate::output::date::Date;
 use crate::output::terminal::stderr_line;
@@ -44,7 +44,6 @@ impl Log for Logger {
             return;
         }
         let time = Date::of(SystemTime::now()).with_millis();
-        let time = time.get(11..23).unwrap_or_default();
         let Self { node, color } = self;
         let word = match record.level() {
             Level::Error => "error: ",

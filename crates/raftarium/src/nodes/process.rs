@@ -5,7 +5,6 @@ use crate::interrupt::Stop;
 use crate::nodes::config::{Config, NodeConfig, Protocol};
 use crate::nodes::data_directory::is_restoring;
 use crate::nodes::{certificate_files, client_tls, logger};
-use crate::output::date::Date;
 use raft_node::kv::KeyValue;
 use raft_node::raft::RecoverError;
 use raft_node::server::{Feed, Server, Settings};
@@ -19,7 +18,7 @@ use raft_node::{Ended, Node, NodeId, Options, StartError, Transport};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::sync::mpsc::RecvTimeoutError;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -133,9 +132,8 @@ fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Sta
     })
 }
 
-/// Logs the first line, before reading the data, which can take minutes. Later lines have no date.
+/// Logs the first line, before reading the data, which can take minutes.
 fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
-    let now = Date::of(SystemTime::now()).with_seconds();
     let mut parts = vec![format!("version {}", crate::VERSION)];
     parts.extend(config.name.as_ref().map(|name| format!("cluster {name}")));
     parts.push(format!("data {}", config.data_directory_of(node).display()));
@@ -147,7 +145,7 @@ fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
     ] {
         parts.extend(address.map(|address| format!("{protocol} {}", addresses.bind_address(address))));
     }
-    log::info!("starting at {now}: {}", parts.join(", "));
+    log::info!("is starting: {}", parts.join(", "));
     if addresses.fan_out.is_some() && config.password.is_some() {
         log::warn!("`fan_out` shows every write to whoever reaches its address, without the password");
     }

@@ -21,6 +21,17 @@ fn lone_node_logs_whom_it_waits_for_and_why() {
 }
 
 #[test]
+fn every_line_begins_with_the_date() {
+    let mut cluster = Cluster::configured("log-date", 1, "");
+    cluster.start_node(1);
+    expect(&cluster, "starts for the first time");
+    for line in cluster.node_log(1).lines().take(2) {
+        let form = line.replace(|character: char| character.is_ascii_digit(), "0");
+        assert!(form.starts_with("0000-00-00T00:00:00.000Z node 0 "), "{line}");
+    }
+}
+
+#[test]
 fn node_logs_lost_peers_snapshots_and_member_changes() {
     let mut cluster = Cluster::start("log-events", 3);
     cluster.make_leader(1);

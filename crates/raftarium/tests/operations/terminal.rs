@@ -62,11 +62,8 @@ fn first_log_line_has_the_date_version_directory_and_addresses_in_one_write() {
         cluster.directory.join("node-1").display()
     );
     assert!(line.ends_with(&end), "{line}");
-    assert!(line.contains(" node 1 starting at 2"), "{line}");
-    assert!(
-        line.contains(concat!("Z: version ", env!("CARGO_PKG_VERSION"))),
-        "{line}"
-    );
+    let start = concat!("Z node 1 is starting: version ", env!("CARGO_PKG_VERSION"));
+    assert!(line.starts_with('2') && line.contains(start), "{line}");
 }
 
 #[test]

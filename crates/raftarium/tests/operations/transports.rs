@@ -49,7 +49,7 @@ fn nodes_with_different_transports_say_so() {
     ] {
         let mut cluster = with_transport("mixed", ours);
         cluster.start_node(1);
-        cluster.wait_for("the start", || cluster.node_logs().contains("starting at"));
+        cluster.wait_for("the start", || cluster.node_logs().contains("is starting: "));
         cluster.edit_config(|text| text.replace(ours, theirs));
         cluster.start_node(2);
         cluster.wait_for(warning, || cluster.node_logs().contains(warning));
