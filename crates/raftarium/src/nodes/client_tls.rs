@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::nodes::certificate_files::Files;
-use crate::nodes::config::{Config, NodeConfig};
+use crate::nodes::config::{Config, NodeConfig, host_of};
 use raft_node::server::Certificate;
 use rustls::client::verify_server_name;
 use rustls::crypto::CryptoProvider;
@@ -37,7 +37,9 @@ fn hosts(node: &NodeConfig) -> impl Iterator<Item = &str> {
 /// Returns the names and IP addresses that a node's certificate needs for clients.
 pub(crate) fn names(config: &Config, node: &NodeConfig) -> BTreeSet<String> {
     let extra_names = config.names.iter().map(String::as_str);
+    let announced = node.announced_redis();
     let all = hosts(node)
+        .chain(announced.as_deref().map(host_of))
         .chain(extra_names)
         .chain(["localhost", "127.0.0.1", "::1"]);
     all.map(|name| name.trim_matches(['[', ']']).to_ascii_lowercase())

@@ -8,6 +8,7 @@ use raft_node::raft::ClusterId;
 use raft_node::{NodeId, Options};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
@@ -147,6 +148,32 @@ impl NodeConfig {
             _ => address.to_owned(),
         }
     }
+
+    /// Returns the address that Sentinel names. No client can connect to "all interfaces", so the host of `raft`
+    /// replaces that.
+    pub(crate) fn announced_redis(&self) -> Option<String> {
+        let redis = self.redis.as_ref()?;
+        Some(match (redis.parse::<SocketAddr>(), self.raft.rsplit_once(':')) {
+            // 0.0.0.0 includes no IPv6 address.
+            (Ok(all), Some((host, _)))
+                if all.ip().is_unspecified() && (all.is_ipv6() || !host.contains(':')) =>
+            {
+                format!("{host}:{}", all.port())
+            }
+            _ => redis.clone(),
+        })
+    }
+}
+
+/// Returns the host of `HOST:PORT`, without the brackets of IPv6.
+pub(crate) fn host_of(address: &str) -> &str {
+    let (host, _) = address.rsplit_once(':').unwrap_or_default();
+    host.trim_matches(['[', ']'])
+}
+
+/// Returns whether a host means "this machine" wherever it is used.
+pub(crate) fn is_loopback(host: &str) -> bool {
+    host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 impl Config {
@@ -239,7 +266,7 @@ impl Config {
     pub(crate) fn redis_addresses(&self) -> Vec<(NodeId, String)> {
         let nodes = self.nodes_by_number().into_iter();
         nodes
-            .filter_map(|(node, addresses)| Some((NodeId(node), addresses.redis.clone()?)))
+            .filter_map(|(node, addresses)| Some((NodeId(node), addresses.announced_redis()?)))
             .collect()
     }
 

@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::config::{Config, NodeConfig, Protocol};
+use crate::nodes::config::{Config, NodeConfig, Protocol, host_of, is_loopback};
 use crate::nodes::data_directory::is_restoring;
 use crate::nodes::{certificate_files, client_tls, logger};
 use raft_node::kv::KeyValue;
@@ -15,7 +15,9 @@ use raft_node::transport::Grpc;
 use raft_node::transport::ZeroMq;
 use raft_node::transport::{Tcp, Tls, TransportError, Udp};
 use raft_node::{Ended, Node, NodeId, Options, StartError, Transport};
+use std::collections::BTreeSet;
 use std::io::ErrorKind;
+use std::net::{IpAddr, ToSocketAddrs};
 use std::sync::Arc;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
@@ -35,6 +37,7 @@ pub(crate) fn run(
     config.transport.check_built_in()?;
     logger::start(node, config.debug);
     log_start(config, node, addresses);
+    warn_of_loopback_names(addresses);
     check_bootstrap(config, node, addresses)?;
     let options = config.options(node);
     let tls = certificate_files::read(config, node)?;
@@ -151,6 +154,25 @@ fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
     }
     for warning in &config.warnings {
         log::warn!("{warning}");
+    }
+}
+
+/// Debian resolves a machine's own name to 127.0.1.1. Listening elsewhere unasked could expose the node.
+fn warn_of_loopback_names(addresses: &NodeConfig) {
+    let bound = Vec::from_iter(
+        addresses
+            .addresses()
+            .map(|address| addresses.bind_address(address)),
+    );
+    let hosts: BTreeSet<_> = bound.iter().map(|address| host_of(address)).collect();
+    for host in hosts.into_iter().filter(|host| !is_loopback(host)) {
+        let first = (host, 0).to_socket_addrs().ok().and_then(|mut all| all.next());
+        if let Some(ip) = first.map(|address| address.ip()).filter(IpAddr::is_loopback) {
+            log::warn!(
+                "{host} resolves to {ip} on this machine, so no other machine can reach this node there: correct \
+                 /etc/hosts, or set `listen` in the node's section to the machine's IP address"
+            );
+        }
     }
 }
 

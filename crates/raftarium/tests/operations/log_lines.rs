@@ -32,6 +32,19 @@ fn every_line_begins_with_the_date() {
 }
 
 #[test]
+fn node_warns_if_its_name_resolves_to_a_loopback_address() {
+    let mut cluster = Cluster::configured("log-loopback", 1, "");
+    // Rust takes `127.1` for a name, and the system resolves it without DNS.
+    cluster.edit_config(|text| text.replace("raft = \"127.0.0.1", "raft = \"127.1"));
+    cluster.edit_config(|text| text.replace("redis = \"127.0.0.1", "redis = \"localhost"));
+    cluster.start_node(1);
+    expect(&cluster, "starts for the first time");
+    let log = cluster.node_log(1);
+    assert!(log.contains("warning: 127.1 resolves to 127.0.0.1 "), "{log}");
+    assert_eq!(log.matches(" resolves to ").count(), 1, "{log}");
+}
+
+#[test]
 fn node_logs_lost_peers_snapshots_and_member_changes() {
     let mut cluster = Cluster::start("log-events", 3);
     cluster.make_leader(1);

@@ -2,8 +2,9 @@
 
 use crate::error::Error;
 use crate::nodes::config::legacy::{self, ParseMode};
-use crate::nodes::config::{Config, Protocol, node_directory, number};
+use crate::nodes::config::{Config, Protocol, host_of, is_loopback, node_directory, number};
 use crate::nodes::data_directory::is_used;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 impl Config {
@@ -44,6 +45,7 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
     config.password.take_if(|password| password.is_empty());
     config.name.take_if(|name| name.is_empty());
     clean_addresses(&mut config);
+    warn_of_local_sentinel_addresses(&mut config);
     resolve_directories(&mut config, config_directory, home);
     if let Some(former) = former_data {
         keep_former_data(&mut config, &join(config_directory, &former));
@@ -208,6 +210,26 @@ fn clean_addresses(config: &mut Config) {
     }
 }
 
+/// Warns of a Redis port on all interfaces, if the file has no address of its node for other machines.
+fn warn_of_local_sentinel_addresses(config: &mut Config) {
+    let is_unspecified = |address: &str| {
+        host_of(address)
+            .parse()
+            .is_ok_and(|ip: IpAddr| ip.is_unspecified())
+    };
+    for (number, node) in &config.nodes {
+        if node.redis.as_deref().is_some_and(is_unspecified)
+            && let Some(named) = node.announced_redis()
+            && (is_unspecified(&named) || is_loopback(host_of(&named)))
+        {
+            config.warnings.push(format!(
+                "Sentinel names {named} for node {number}, which clients on other machines cannot reach: put the \
+                 machine's address into `redis`, and add `listen = \"0.0.0.0\"`"
+            ));
+        }
+    }
+}
+
 /// Expands `~`, and makes relative paths start at the config file.
 fn resolve_directories(config: &mut Config, config_directory: &Path, home: Option<&Path>) {
     let warnings = &mut config.warnings;
@@ -338,6 +360,28 @@ mod tests {
         for address in ["a", ":1", "a:99999", "redis://a:1", "http://a:1/v1"] {
             let config = toml(format!("{NODE}http = \"{address}\"\n")).unwrap();
             assert!(config.warnings[0].contains("`http` of node 1 must be HOST:PORT"));
+        }
+    }
+
+    #[test]
+    fn sentinel_names_the_host_of_raft_in_place_of_all_interfaces_or_warns() {
+        for (raft, redis, named, warns) in [
+            ("a", "b", "b", false),
+            ("127.0.0.1", "127.0.0.1", "127.0.0.1", false),
+            ("10.0.0.1", "0.0.0.0", "10.0.0.1", false),
+            ("a", "[::]", "a", false),
+            ("[fd00::1]", "[::]", "[fd00::1]", false),
+            ("[fd00::1]", "0.0.0.0", "0.0.0.0", true),
+            ("0.0.0.0", "0.0.0.0", "0.0.0.0", true),
+            ("127.0.0.1", "0.0.0.0", "127.0.0.1", true),
+            ("localhost", "0.0.0.0", "localhost", true),
+        ] {
+            let text = format!("[nodes.1]\nraft = \"{raft}:1\"\nredis = \"{redis}:2\"\n");
+            let config = toml(&text).unwrap();
+            assert_eq!(config.redis_addresses()[0].1, format!("{named}:2"), "{text}");
+            assert_eq!(config.warnings.len(), usize::from(warns), "{text}");
+            let certified = crate::nodes::client_tls::names(&config, &config.nodes["1"]);
+            assert!(certified.contains(named.trim_matches(['[', ']'])), "{text}");
         }
     }
 
