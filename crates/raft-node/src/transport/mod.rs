@@ -39,8 +39,9 @@ const QUEUE_BYTES_MAX: u64 = 64 << 20;
 /// The maximum number of connections on a transport's port.
 const CONNECTIONS_MAX: usize = 1_000;
 /// What to do if two nodes have different cluster ids.
-const SAME_CLUSTER_HINT: &str = "start all nodes with the same cluster name and the same first members. A node that joins \
-                            later is not one of them (`joins = true`, if it has a config file)";
+const SAME_CLUSTER_HINT: &str = "start all nodes with the same cluster name and the same first members, including \
+                            removed ones. A node that joins later is not one of them (`joins = true`, if it has a \
+                            config file)";
 
 /// Carries messages between nodes. It may lose, delay, repeat and reorder them.
 ///

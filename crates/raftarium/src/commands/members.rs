@@ -103,6 +103,9 @@ fn list_or_change(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             }
             remove(&client, *node)?;
             say!("Node {node} is no longer a member: stop it and keep its number unused.");
+            if config.node(*node).is_ok_and(|removed| !removed.joins) {
+                say!("Keep its section in the config file: the first members identify the cluster.");
+            }
         }
         Some(Change::Add {
             node,

@@ -188,6 +188,17 @@ fn data_directory_of_another_cluster_is_refused() {
 }
 
 #[test]
+fn config_without_the_section_of_a_first_member_is_refused_with_that_advice() {
+    let mut cluster = Cluster::configured("deleted-section", 2, "");
+    cluster.start_node(1);
+    cluster.wait_for_log(&[1], "starts for the first time");
+    cluster.kill(1);
+    cluster.edit_config(|text| text.split("[nodes.2]").next().unwrap().to_owned());
+    let advice = "keep the section of each first member, even of a removed one";
+    assert_has(&refused(&cluster, 1), &[advice]);
+}
+
+#[test]
 fn data_directory_of_a_cluster_with_another_name_is_refused() {
     let cluster = cluster_with_data("another-name");
     cluster.edit_config(|text| format!("name = \"orders\"\n{text}"));

@@ -27,7 +27,9 @@ fn node_joins_under_load_and_another_one_leaves() {
     assert_done(&added);
     assert_eq!(added.out, "Node 4 is a learner.\nNode 4 votes.\n");
     assert_refused(&cluster.run("members add 4"), &["node 4 is a member already"]);
-    assert_done(&cluster.run("members remove 1"));
+    let removed = cluster.run("members remove 1");
+    assert_done(&removed);
+    assert!(removed.out.contains("Keep its section"), "{removed:?}");
     stop.store(true, Ordering::Relaxed);
     let written = load.join().unwrap();
 

@@ -82,9 +82,10 @@ impl Identity {
         }
         if known.cluster != cluster {
             return Err(StorageError::Foreign(format!(
-                "{path} belongs to cluster {:08x}, and this node to cluster {:08x}: give a node that joins later `joins = true` in \
-                 the server's config file, because `name` and the first members must stay as they were. Choose an empty directory only for a new cluster, or for a \
-                 node that has never held an entry of this cluster",
+                "{path} belongs to cluster {:08x}, and this node to cluster {:08x}: `name` and the first members must stay \
+                 as they were. In the server's config file, keep the section of each first member, even of a removed one, \
+                 and give a node that joins later `joins = true`. Choose an empty directory only for a new cluster, or for \
+                 a node that has never held an entry of this cluster",
                 known.cluster.0, cluster.0
             )));
         }
