@@ -17,6 +17,7 @@ mod history;
 mod host;
 #[cfg(unix)]
 mod links;
+#[path = "../../../crates/raft-node/tests/support/open_files.rs"]
 mod open_files;
 mod ports;
 #[cfg(unix)]

@@ -5,7 +5,6 @@
 mod cluster;
 mod counter;
 mod http;
-#[path = "../../../../tools/torture/src/open_files.rs"]
 mod open_files;
 mod redis;
 #[cfg(feature = "server")]

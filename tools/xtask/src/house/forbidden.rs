@@ -23,6 +23,18 @@ fn matches(source: &Source, patterns: &[(Regex, &str)]) -> Vec<String> {
     findings
 }
 
+#[test]
+fn crates_include_no_file_of_the_tools() {
+    let included = patterns(&[(
+        r#"#\[path = "[./]*tools/.*"#,
+        "tools depend on crates, not the other way round; move the file into the crate",
+    )]);
+    assert_clean(|source| {
+        let applies = source.name.starts_with("crates/");
+        matches(source, if applies { &included } else { &[] })
+    });
+}
+
 fn is_page_source(source: &Source) -> bool {
     source.name.starts_with("web/") || source.name == "index.html"
 }

@@ -1,4 +1,4 @@
-//! Raises the limit of open files, for tests that run many nodes or clients. Those of `raft-node` include this file.
+//! Raises the limit of open files, for tests that run many nodes or clients. `tools/torture` includes this file.
 
 /// macOS allows only 256 unless a process asks for more.
 pub(crate) fn raise_limit() {
