@@ -7,7 +7,7 @@
 //!
 //! A timeline stands still while its leader's machine sleeps, so the other nodes then overestimate it. The leader sees
 //! the sleep as a step of its wall clock, and logs new offsets before its next command. Its successor goes beyond the
-//! latest entry only as far as those allow.
+//! latest entry only as far as those allow. Time that the steady clock may have missed counts as a sleep, too.
 
 mod steady;
 pub(crate) mod wall;
@@ -126,6 +126,11 @@ impl LogClock {
     /// Returns the time by which timelines and the readings of other clocks advance. It differs from [`Host::now`].
     pub(crate) fn now(&self) -> Instant {
         self.steady.now()
+    }
+
+    /// Returns how far [`LogClock::now`] may have fallen behind the true time since the last result.
+    pub(crate) fn take_lag(&self) -> Option<Duration> {
+        self.steady.take_lag()
     }
 
     pub(crate) fn own_wall(&self) -> Reading {

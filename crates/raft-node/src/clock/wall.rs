@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 /// Added to [`Offsets::max_ms`], so that the usual noise of the clocks needs no new entry.
 const MARGIN_MS: i64 = 10;
 /// [`MARGIN_MS`] covers a smaller step of a clock.
-const STEP_MIN: Duration = Duration::from_millis(5);
+pub(super) const STEP_MIN: Duration = Duration::from_millis(5);
 /// A smaller error of an offset is left alone. A date must be converted in the same way each time, so that a
 /// repeated `ONCE` is the same request.
 const ERROR_MS_MAX: i64 = 100;

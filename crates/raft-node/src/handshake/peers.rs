@@ -389,10 +389,11 @@ impl Peers {
         self.compare_clocks(configuration);
     }
 
-    /// Compares the clocks again if this machine's was set, or the machine has slept. Returns how long it may have slept.
+    /// Compares the clocks again if this machine's was set, or the machine has slept. Returns how much time its steady
+    /// clock may have missed.
     pub(crate) fn notice_step(&mut self, configuration: &Configuration, now: Instant) -> Option<Duration> {
         if !has_stepped(&*self.host, self.own_wall, now) {
-            return None;
+            return self.clock.take_lag().inspect(|lag| self.age_clock_readings(*lag));
         }
         let before = std::mem::replace(&mut self.own_wall, self.clock.record_step());
         let slept = self
@@ -400,13 +401,7 @@ impl Peers {
             .time
             .saturating_sub(before.time_at(self.own_wall.at));
         self.uptime.time = self.uptime.time.saturating_add(slept);
-        for (_, delay) in self
-            .peers
-            .values_mut()
-            .filter_map(|peer| peer.clock_reading.as_mut())
-        {
-            *delay = delay.saturating_add(slept);
-        }
+        self.age_clock_readings(slept);
         for node in configuration.members() {
             if node != self.own.node {
                 let hello = Hello {
@@ -418,6 +413,16 @@ impl Peers {
         }
         self.compare_clocks(configuration);
         Some(slept)
+    }
+
+    fn age_clock_readings(&mut self, missed: Duration) {
+        for (_, delay) in self
+            .peers
+            .values_mut()
+            .filter_map(|peer| peer.clock_reading.as_mut())
+        {
+            *delay = delay.saturating_add(missed);
+        }
     }
 
     fn compare_clocks(&self, configuration: &Configuration) {

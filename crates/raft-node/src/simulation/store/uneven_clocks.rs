@@ -161,14 +161,41 @@ fn lock_from_a_leader_that_has_slept_survives_a_handover_or_an_outage() {
 }
 
 #[test]
-fn lock_keeps_its_lifetime_while_the_clock_of_the_leader_is_slewed() {
-    for twelfths in [1, -1] {
+fn lock_counts_by_the_slower_clock_while_that_of_the_leader_is_slewed() {
+    for (twelfths, left) in [(1, 1), (-1, 3)] {
         run_quietly(async move |cluster| {
             let [leader, ..] = roles(cluster)?;
             ask(cluster, leader.0, "SET lock 1 EX 30").await?;
             cluster.server(leader).machine.slew(twelfths);
             sleep(Duration::from_secs(29)).await;
-            assert_eq!(seconds_left(cluster, leader).await?, 1);
+            assert_eq!(seconds_left(cluster, leader).await?, left);
+            Some(())
+        });
+    }
+}
+
+#[test]
+fn lock_from_a_leader_with_a_slow_clock_survives_a_handover_or_an_outage() {
+    for (wait_ms, hands_over) in [(2_000, true), (2_300, false), (2_600, true), (2_900, false)] {
+        run_quietly(async move |cluster| {
+            let [leader, next, _] = roles(cluster)?;
+            cluster.server(leader).machine.slew(-1);
+            sleep(Duration::from_millis(wait_ms)).await;
+            let end = cluster.elapsed() + Duration::from_secs(8);
+            ask(cluster, leader.0, "SET lock 1 EX 8").await?;
+            if hands_over {
+                cluster.leader()?.transfer_leadership(next).await.ok()?;
+            } else {
+                cluster.crash_all();
+                operator::heal(cluster);
+            }
+            sleep(Duration::from_secs(2)).await;
+            let Reply::Number(left_ms) = ask(cluster, next.0, "PTTL lock").await? else {
+                return None;
+            };
+            let left = Duration::from_millis(left_ms.try_into().ok()?);
+            let early = end.saturating_sub(cluster.elapsed() + left);
+            assert_eq!(early, Duration::ZERO, "{wait_ms}, {hands_over}");
             Some(())
         });
     }
