@@ -84,6 +84,10 @@ pub enum RequestError {
     )]
     #[non_exhaustive]
     Abandoned,
+    /// The server has refused a request, because the node is stopping. Unlike with `Stopped`, it had no effect.
+    #[error("the node is stopping: ask another node")]
+    #[non_exhaustive]
+    Stopping,
 }
 
 impl RequestError {
@@ -99,7 +103,8 @@ impl RequestError {
             | Self::Paused
             | Self::DataDiffers
             | Self::DataDeleted
-            | Self::Abandoned => true,
+            | Self::Abandoned
+            | Self::Stopping => true,
             Self::Unknown
             | Self::TooLong { .. }
             | Self::Stopped

@@ -249,6 +249,10 @@ impl<M: StateMachine> Node<M> {
                 let sent = self.0.events.propose_in_batch(proposal, self.is_only_request());
                 self.fail_unsent(sent.is_err(), number);
             }
+            // The server tells its client that the command has had no effect.
+            Err((request, RequestError::Stopped)) if wanted_at.is_some() => {
+                request.fail(RequestError::Stopping)
+            }
             Err((request, error)) => request.fail(error),
         }
         answer
@@ -462,8 +466,8 @@ impl<M: StateMachine> Node<M> {
         self.0.requests.len()
     }
 
-    /// Shuts the node down cleanly: a leader transfers its leadership first. Returns the reason why the node
-    /// ended.
+    /// Shuts the node down cleanly: a leader transfers its leadership first, and open commands get two seconds for their
+    /// answers. Returns the reason why the node ended.
     pub fn shut_down(&self) -> Ended {
         if let Ok(status) = self.status().wait_for(TRANSFER_TIMEOUT)
             && status.role == Role::Leader
@@ -478,8 +482,18 @@ impl<M: StateMachine> Node<M> {
                 }
             }
         }
+        self.finish_commands();
         self.wait_for_disk();
         self.kill()
+    }
+
+    /// Otherwise the outcome of the open commands would stay unknown.
+    fn finish_commands(&self) {
+        self.0.requests.refuse_commands();
+        let started = Clock::now();
+        while self.0.requests.has_commands() && started.elapsed() < TRANSFER_TIMEOUT {
+            std::thread::sleep(Duration::from_millis(1));
+        }
     }
 
     /// Waits until the present log is synced. An idle node logs a step of its clock only when a request wakes it.

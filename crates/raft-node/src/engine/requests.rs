@@ -19,6 +19,10 @@ pub(crate) enum PendingRequest<M> {
 }
 
 impl<M> PendingRequest<M> {
+    const fn is_command(&self) -> bool {
+        matches!(self, Self::Command(_))
+    }
+
     pub(crate) fn fail(self, error: RequestError) {
         match self {
             Self::Command(sender) | Self::Announcement(sender) => drop(sender.send(Err(error))),
@@ -36,6 +40,7 @@ pub(crate) struct PendingRequests<M> {
 struct OpenRequests<M> {
     last: u64,
     requests: HashMap<u64, PendingRequest<M>>,
+    refuses_commands: bool,
     stopped: bool,
 }
 
@@ -44,6 +49,7 @@ impl<M> PendingRequests<M> {
         let open = OpenRequests {
             last: 0,
             requests: HashMap::new(),
+            refuses_commands: false,
             stopped: false,
         };
         Self {
@@ -60,7 +66,7 @@ impl<M> PendingRequests<M> {
     pub(crate) fn add(&self, request: PendingRequest<M>) -> Result<u64, (PendingRequest<M>, RequestError)> {
         let mut open = self.open();
         let waiting = open.requests.len();
-        if open.stopped {
+        if open.stopped || open.refuses_commands && request.is_command() {
             return Err((request, RequestError::Stopped));
         }
         if waiting >= self.capacity {
@@ -80,6 +86,15 @@ impl<M> PendingRequests<M> {
     pub(crate) fn has_clients(&self) -> bool {
         let is_client = |request: &PendingRequest<M>| !matches!(request, PendingRequest::Announcement(_));
         self.open().requests.values().any(is_client)
+    }
+
+    /// Refuses new commands, so that the open ones can end before the node does.
+    pub(crate) fn refuse_commands(&self) {
+        self.open().refuses_commands = true;
+    }
+
+    pub(crate) fn has_commands(&self) -> bool {
+        self.open().requests.values().any(PendingRequest::is_command)
     }
 
     pub(crate) fn len(&self) -> usize {

@@ -29,10 +29,11 @@ const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time limit for a readiness check. Kubernetes waits for one second.
 pub(super) const READINESS_TIMEOUT: Duration = Duration::from_millis(800);
 
-/// `Unknown` means that a change may have been applied, which is wrong for a request that changes nothing.
-fn read_only_error(error: RequestError) -> RequestError {
+/// `Unknown` and `Stopped` mean that a change may have been applied, which is wrong for a request that changes nothing.
+pub(super) fn read_only_error(error: RequestError) -> RequestError {
     match error {
         RequestError::Unknown => RequestError::NoLeader,
+        RequestError::Stopped => RequestError::Stopping,
         error => error,
     }
 }
@@ -300,7 +301,7 @@ impl Requests {
     ) -> Result<T, RequestError> {
         self.check_data()?;
         match timeout(READINESS_TIMEOUT, self.node.read(read).into_future()).await {
-            Ok(Err(RequestError::NoLeader)) if !self.is_member().await => Err(RequestError::NotAMember),
+            Ok(Err(RequestError::NoLeader)) if self.is_no_member().await => Err(RequestError::NotAMember),
             Ok(answer) => answer,
             Err(_) => Err(RequestError::NoLeader),
         }
@@ -343,14 +344,17 @@ impl Requests {
                 answer => return answer,
             };
             may_have_run |= error == RequestError::Unknown;
-            if error == RequestError::NoLeader && !self.is_member().await {
+            if error == RequestError::NoLeader && self.is_no_member().await {
                 error = RequestError::NotAMember;
             }
             // Do not retry if an operator has paused or removed this node: the client should ask another
             // node.
             let is_final = matches!(
                 error,
-                RequestError::Paused | RequestError::NotAMember | RequestError::Abandoned
+                RequestError::Paused
+                    | RequestError::NotAMember
+                    | RequestError::Abandoned
+                    | RequestError::Stopping
             );
             let retries = !is_final && (is_idempotent || !may_have_run);
             if retries {
@@ -374,10 +378,10 @@ impl Requests {
             .is_ok_and(|status| status.leader.is_some())
     }
 
-    /// Returns whether this node is a member of the cluster in the latest configuration that it knows.
-    async fn is_member(&self) -> bool {
+    /// Returns whether the latest configuration that this node knows lacks it. A node that has stopped knows none.
+    async fn is_no_member(&self) -> bool {
         let status = self.node.status().await;
-        status.is_ok_and(|status| status.configuration.members().contains(&status.id))
+        status.is_ok_and(|status| !status.configuration.members().contains(&status.id))
     }
 
     /// Takes part in the comparison of the nodes' data, and stops or resumes serving by its result.

@@ -74,6 +74,10 @@ const MESSAGES: &[(&str, &str)] = &[
         "Der Befehl hat {} Byte, erlaubt sind {}",
     ),
     ("the node is paused", "Der Knoten ist angehalten"),
+    (
+        "the node is stopping: ask another node",
+        "Der Knoten hält gerade an: Frag einen anderen",
+    ),
     ("the node has stopped", "Der Knoten hat angehalten"),
     (
         "type a command, such as `set x 5`",

@@ -20,6 +20,8 @@ mod log_lines;
 mod many_clients;
 mod mistakes;
 mod operators;
+#[cfg(unix)]
+mod orderly_restart;
 mod outage;
 #[cfg(unix)]
 mod page;

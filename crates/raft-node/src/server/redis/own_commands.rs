@@ -10,7 +10,7 @@ use crate::server::redis::transaction::Transaction;
 use crate::server::redis::{
     Buffer, Connection, REDIS_VERSION, answer, info, time_reply, true_time, wrong_arity,
 };
-use crate::server::requests::Requests;
+use crate::server::requests::{Requests, read_only_error};
 use crate::server::resp::{write_line, write_map, write_null_array, write_reply};
 use crate::server::same_password;
 use std::sync::Arc;
@@ -257,6 +257,6 @@ async fn ping(requests: &Requests, pong: Reply) -> Reply {
     answer(match requests.node().status().await {
         Ok(status) if status.paused => Err(RequestError::Paused),
         Ok(_) => requests.check_data().map(|()| pong),
-        Err(error) => Err(error),
+        Err(error) => Err(read_only_error(error)),
     })
 }

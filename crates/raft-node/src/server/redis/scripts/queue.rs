@@ -378,7 +378,9 @@ impl Queue {
                 self.retry(again, NextAttempt::Retry);
             }
             Err(error) => {
-                let is_transient = error.is_safe_to_repeat() && self.requests.check_writable().is_ok();
+                let is_transient = error.is_safe_to_repeat()
+                    && error != RequestError::Stopping
+                    && self.requests.check_writable().is_ok();
                 let (again, failed): (Vec<_>, Vec<_>) =
                     (ran.into_iter()).partition(|(_, outcome)| is_transient || !outcome.has_changes);
                 failed
