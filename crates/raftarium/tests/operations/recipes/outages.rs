@@ -27,7 +27,7 @@ struct Outage {
     library: Library,
     fault: Fault,
     is_leader: bool,
-    /// Without a length, it ends when all clients have carried on at another node.
+    /// Without a length, it ends when the clients have carried on at another node.
     length: Option<Duration>,
 }
 
@@ -152,10 +152,12 @@ impl Outage {
     }
 
     fn begin(self, cluster: &Cluster, clients: &[Client]) {
-        if self.fault == Fault::Cut || self.is_leader {
+        // A write that a follower has forwarded, but not yet sent, may land late.
+        let may_land_late = self.fault == Fault::Freeze && !self.is_leader;
+        if self.length.is_some() && !may_land_late {
             return self.set(cluster, true);
         }
-        // A write that the follower has forwarded, but not yet sent, may land late. So let its queue run empty first.
+        // Begin between two writes, so that the next one waits in the node.
         (clients.iter()).for_each(|client| signal(&client.process, Signal::STOP));
         for _ in 0..5 {
             redis(cluster.ports[0][1], "EVAL return(redis.call('INCR','other')) 0");
@@ -194,6 +196,10 @@ impl Outage {
         self.begin(&cluster, &clients);
         match self.length {
             Some(length) => thread::sleep(length),
+            // The node must still be retrying the writer's value when the cut heals.
+            None if self.fault == Fault::Cut => {
+                wait_for_progress(&mut clients[..1], "the writer to carry on")
+            }
             None => wait_for_progress(&mut clients, "the clients to carry on"),
         }
         self.set(&cluster, false);
