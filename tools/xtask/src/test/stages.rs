@@ -263,7 +263,7 @@ fn docs() -> Result<()> {
 }
 
 fn semver() -> Result<()> {
-    const LAST_RELEASE: &str = "07de63a9";
+    const LAST_RELEASE: &str = "b9a6c284";
     pinned::install(&[&pinned::SEMVER_CHECKS])?;
     // Without a package, it takes all libraries that may be published.
     run_checked(cmd!(
