@@ -96,6 +96,7 @@ struct MembersState {
     /// The last command that this node has applied.
     applied: Index,
     leader: Option<NodeId>,
+    leader_changes: u64,
     identity: Identity,
     /// The [`Announcement::cluster`] of each node's latest announcement.
     announced: BTreeMap<NodeId, u64>,
@@ -297,8 +298,17 @@ impl Members {
         self.known().leader
     }
 
+    /// Returns a number that changes with the leader, even if the same one comes back. `None` without a leader.
+    #[cfg(feature = "server")]
+    pub(crate) fn leadership(&self) -> Option<u64> {
+        let known = self.known();
+        known.leader.map(|_| known.leader_changes)
+    }
+
     pub(crate) fn set_leader(&self, leader: Option<NodeId>) {
-        self.known_mut().leader = leader;
+        let mut known = self.known_mut();
+        known.leader_changes += u64::from(known.leader != leader);
+        known.leader = leader;
     }
 
     pub(crate) fn set_configuration(&self, nodes: Vec<NodeId>) {

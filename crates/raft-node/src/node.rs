@@ -35,6 +35,8 @@ use std::time::{Duration, Instant as Clock};
 
 /// Time limit for a leader to transfer its leadership before it stops.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time limit for the open commands after that.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A handle to a running node. Clones refer to the same node. It runs until [`Node::shut_down`] or
 /// [`Node::kill`], or until all handles are dropped.
@@ -164,8 +166,8 @@ impl<M: StateMachine> Node<M> {
         self.request(Body::Run(command), None)
     }
 
-    /// Like [`Node::submit`], for a client that was still waiting at `wanted_at`. If the command could only be forwarded
-    /// over an election timeout later, it fails with [`RequestError::NotApplied`], so that the caller can check again.
+    /// Like [`Node::submit`], for a client that was still waiting at `wanted_at`. If the command is delayed in the
+    /// engine, it fails with [`RequestError::NotApplied`], so that the caller can check again.
     #[cfg(feature = "server")]
     pub(crate) fn submit_wanted(&self, command: &[u8], wanted_at: Clock) -> Answer<Vec<u8>> {
         self.request(Body::Run(command), Some(wanted_at))
@@ -491,7 +493,7 @@ impl<M: StateMachine> Node<M> {
     fn finish_commands(&self) {
         self.0.requests.refuse_commands();
         let started = Clock::now();
-        while self.0.requests.has_commands() && started.elapsed() < TRANSFER_TIMEOUT {
+        while self.0.requests.has_commands() && started.elapsed() < DRAIN_TIMEOUT {
             std::thread::sleep(Duration::from_millis(1));
         }
     }

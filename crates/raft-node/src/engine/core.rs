@@ -13,7 +13,7 @@ use crate::engine::core::timeline::Leadership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::own::Own;
-use crate::engine::proposals::{Batches, Proposal};
+use crate::engine::proposals::{Batches, HEALTHY_WAIT_MAX, Proposal};
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
@@ -229,8 +229,7 @@ impl Core {
                 self.fail(*ticket, RequestError::NotAMember);
                 continue;
             }
-            // What a leader appends comes before any repetition elsewhere is answered. What it forwards may not.
-            if !is_batching && wanted_at.is_some_and(|at| self.is_over_an_election_timeout_ago(at)) {
+            if wanted_at.is_some_and(|at| self.may_be_given_up(at, is_batching)) {
                 self.fail(*ticket, RequestError::NotApplied);
                 continue;
             }
@@ -250,8 +249,11 @@ impl Core {
         !batch.is_empty()
     }
 
-    fn is_over_an_election_timeout_ago(&self, moment: Clock) -> bool {
-        self.now().since(self.protocol_time(moment)) > self.node.config().election_timeout_min
+    /// Only a leader has a reason to hold a command back, so it may take longer.
+    fn may_be_given_up(&self, wanted_at: Clock, is_batching: bool) -> bool {
+        let waited = self.host.now().duration_since(wanted_at);
+        waited > Duration::from_micros(self.node.config().election_timeout_min.as_micros())
+            && (!is_batching || waited > HEALTHY_WAIT_MAX)
     }
 
     fn receive(&mut self, envelope: Envelope) {

@@ -7,10 +7,12 @@ use raft::{Index, Ticket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SendError, Sender, channel};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// With fewer uncommitted entries, requests never wait: a few clients are answered faster without batches.
 const BATCHING_THRESHOLD: u64 = 16;
+/// A request can wait this long in a healthy node, for example for its batch, a long script or a turn.
+pub(crate) const HEALTHY_WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// A client's request, encoded for the log.
 #[derive(Debug, PartialEq, Eq)]

@@ -4,10 +4,10 @@
 mod clients;
 mod connection_commands;
 mod feed;
+mod freezes;
 mod http;
 #[cfg(test)]
 pub(crate) mod in_memory;
-mod outages;
 mod pipeline;
 mod presence;
 mod quota_log;

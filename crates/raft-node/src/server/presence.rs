@@ -4,19 +4,20 @@
 //! closed connection alone proves nothing: `printf … | nc` closes it right after sending. So a client counts as gone
 //! only if it has closed the connection after a delay.
 
+use crate::Members;
+use crate::engine::proposals::HEALTHY_WAIT_MAX;
 use crate::mutex::lock;
-use crate::server::outages::Outages;
+use crate::server::freezes::Freezes;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// A healthy node can take this long for one request, for example for a long script or a turn.
-const HEALTHY_WAIT_MAX: Duration = Duration::from_secs(1);
 /// How long a delay also counts for the commands behind it in a pipeline that keeps moving.
 const DELAY_COUNTS_FOR: Duration = Duration::from_secs(1);
 
 pub(super) struct Presence {
-    outages: Arc<Outages>,
+    freezes: Arc<Freezes>,
+    members: Members,
     is_closed: Box<dyn Fn() -> bool + Send + Sync>,
     state: Mutex<State>,
 }
@@ -24,35 +25,43 @@ pub(super) struct Presence {
 struct State {
     /// When the client's present request began to wait.
     waits_since: Instant,
+    /// [`Members::leadership`] at the last check.
+    leadership: Option<u64>,
     /// When a delay was last noticed.
     delayed: Option<Instant>,
     has_left: bool,
 }
 
 impl Presence {
-    pub(super) fn new(outages: Arc<Outages>, is_closed: impl Fn() -> bool + Send + Sync + 'static) -> Self {
+    pub(super) fn new(
+        freezes: Arc<Freezes>,
+        members: Members,
+        is_closed: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> Self {
         Self {
-            outages,
-            is_closed: Box::new(is_closed),
             state: Mutex::new(State {
                 waits_since: Instant::now(),
+                leadership: members.leadership(),
                 delayed: None,
                 has_left: false,
             }),
+            freezes,
+            members,
+            is_closed: Box::new(is_closed),
         }
     }
 
-    /// Call it when the connection turns to its input. The time before that is not the node's fault.
+    /// Call it when the connection turns to its input. What happened while it was idle has delayed nothing.
     pub(super) fn begin_batch(&self) {
         let (mut state, now) = (lock(&self.state), Instant::now());
-        state.waits_since = now;
-        self.notice_delay(&mut state, now);
+        (state.waits_since, state.leadership) = (now, self.members.leadership());
+        self.check(&mut state, now);
     }
 
     /// Call it when a request has its answer. If it was delayed, so are the commands behind it.
     pub(super) fn end_request(&self) {
         let (mut state, now) = (lock(&self.state), Instant::now());
-        self.notice_delay(&mut state, now);
+        self.check(&mut state, now);
         state.waits_since = now;
     }
 
@@ -63,19 +72,23 @@ impl Presence {
 
     /// Returns whether the client's writes must be dropped. Once they must, that holds for all later ones.
     pub(super) fn has_left(&self) -> bool {
-        let (mut state, now) = (lock(&self.state), Instant::now());
-        self.notice_delay(&mut state, now);
-        (state.delayed).take_if(|delayed| now.duration_since(*delayed) > DELAY_COUNTS_FOR);
-        state.has_left = state.has_left || state.delayed.is_some() && (self.is_closed)();
+        let mut state = lock(&self.state);
+        self.check(&mut state, Instant::now());
         state.has_left
     }
 
-    fn notice_delay(&self, state: &mut State, now: Instant) {
+    fn check(&self, state: &mut State, now: Instant) {
         let waited = now.duration_since(state.waits_since);
-        if waited > HEALTHY_WAIT_MAX && waited > self.outages.election_timeout()
-            || self.outages.has_any_between(state.waits_since, now)
+        let leadership = std::mem::replace(&mut state.leadership, self.members.leadership());
+        // Clients that follow Sentinel leave when the leader changes, however short their wait has been.
+        let has_lost_leader = leadership.is_none() || leadership != state.leadership;
+        if has_lost_leader
+            || waited > HEALTHY_WAIT_MAX && waited > self.freezes.election_timeout()
+            || self.freezes.has_any_between(state.waits_since, now)
         {
             state.delayed = Some(now);
         }
+        (state.delayed).take_if(|delayed| now.duration_since(*delayed) > DELAY_COUNTS_FOR);
+        state.has_left = state.has_left || state.delayed.is_some() && (self.is_closed)();
     }
 }

@@ -23,7 +23,7 @@ use crate::RequestError;
 use crate::kv::{Reply, Spec, find, is_one_of};
 use crate::server::Settings;
 use crate::server::clients::{Clients, RESERVED_HTTP_SLOTS};
-use crate::server::outages::Outages;
+use crate::server::freezes::Freezes;
 use crate::server::pipeline::{Pipeline, now_or_never};
 use crate::server::presence::Presence;
 use crate::server::redis::large_replies::LargeReplies;
@@ -76,7 +76,7 @@ pub(super) async fn serve(
 ) {
     let shared = Shared::new(&settings, &requests, false);
     loop {
-        match accept(&listener, requests.outages()).await {
+        match accept(&listener, requests.freezes()).await {
             Ok((stream, from)) => {
                 let Some((stream, slot)) = clients
                     .admit(stream, RESERVED_HTTP_SLOTS, TOO_MANY_CLIENTS_REPLY)
@@ -111,11 +111,13 @@ pub(super) async fn serve(
 }
 
 /// After a freeze, the clients that wait to be accepted may have sent their commands long ago.
-async fn accept(listener: &TcpListener, outages: &Outages) -> io::Result<(TcpStream, SocketAddr)> {
-    if outages.is_waking()
-        && let Some(waiting) = now_or_never(unconstrained(listener.accept()))
-    {
-        return waiting.inspect(|_| outages.keep_waking());
+async fn accept(listener: &TcpListener, freezes: &Freezes) -> io::Result<(TcpStream, SocketAddr)> {
+    if freezes.is_waking() {
+        let waiting = now_or_never(unconstrained(listener.accept()));
+        freezes.note_backlog(matches!(waiting, Some(Ok(_))));
+        if let Some(waiting) = waiting {
+            return waiting;
+        }
     }
     listener.accept().await
 }
@@ -188,10 +190,7 @@ impl Drop for Connection {
 
 impl Connection {
     fn new<S>(socket: &Socket<S>, requests: Requests, settings: Arc<Settings>, shared: Arc<Shared>) -> Self {
-        let presence = Arc::new(Presence::new(
-            requests.outages().clone(),
-            socket.reader.close_detector(),
-        ));
+        let presence = Arc::new(requests.presence(socket.reader.close_detector()));
         let id = shared.connections.fetch_add(1, Ordering::Relaxed) + 1;
         shared.connected.fetch_add(1, Ordering::Relaxed);
         Self {

@@ -4,7 +4,7 @@ use crate::clock::SETTLE_TIMEOUT;
 use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::mutex::lock;
 use crate::server::Settings;
-use crate::server::outages::Outages;
+use crate::server::freezes::Freezes;
 use crate::server::presence::Presence;
 use crate::server::turns::Turns;
 use crate::{Node, RequestError};
@@ -46,7 +46,7 @@ pub(super) struct Requests {
     /// The node has applied all that was committed before its start.
     has_caught_up: Arc<AtomicBool>,
     turns: Arc<Turns>,
-    outages: Arc<Outages>,
+    freezes: Arc<Freezes>,
 }
 
 /// The replies to the first of some writes, or their errors.
@@ -60,7 +60,7 @@ impl Requests {
             data_differs: Arc::default(),
             has_caught_up: Arc::default(),
             turns: Arc::default(),
-            outages: Arc::default(),
+            freezes: Arc::default(),
         }
     }
 
@@ -76,8 +76,13 @@ impl Requests {
         &self.turns
     }
 
-    pub(super) const fn outages(&self) -> &Arc<Outages> {
-        &self.outages
+    pub(super) fn freezes(&self) -> &Freezes {
+        &self.freezes
+    }
+
+    /// Begins to follow a client. `is_closed` looks at its connection.
+    pub(super) fn presence(&self, is_closed: impl Fn() -> bool + Send + Sync + 'static) -> Presence {
+        Presence::new(self.freezes.clone(), self.node.members().clone(), is_closed)
     }
 
     pub(super) fn is_leader(&self) -> bool {
@@ -170,7 +175,7 @@ impl Requests {
         let open: Vec<_> = writes.iter().skip(answered).take(count).map(submit).collect();
         let mut failed = Vec::new();
         for answer in open {
-            match answer.await.inspect_err(|error| self.note_failure(error)) {
+            match answer.await {
                 Err(error) if error.is_safe_to_repeat() || has_id && error == RequestError::Unknown => {
                     failed.push(error);
                 }
@@ -200,26 +205,14 @@ impl Requests {
         let answer = timeout(self.limit, answer)
             .await
             .unwrap_or(Err(RequestError::Unknown));
-        Ok(Reply::decode(
-            &answer.inspect_err(|error| self.note_failure(error))?,
-        ))
+        Ok(Reply::decode(&answer?))
     }
 
     /// Prepares a check of a client's connection. Returns a time before it, so that the engine notices any later freeze.
     async fn begin_check(&self) -> std::time::Instant {
         let now = self.node.now();
-        self.outages.wait_for_sockets().await;
+        self.freezes.wait_for_sockets().await;
         now
-    }
-
-    /// Clients that follow Sentinel leave when the leader changes, however short their wait has been.
-    fn note_failure(&self, error: &RequestError) {
-        if matches!(
-            error,
-            RequestError::NoLeader | RequestError::NotApplied | RequestError::Unknown
-        ) {
-            self.outages.note_lost_leader();
-        }
     }
 
     /// When the last member has been updated, waits for the new command version, so that the request does not get
@@ -332,9 +325,6 @@ impl Requests {
         loop {
             // Limit the wait, because the leader may have crashed before it answered.
             let answer = timeout(attempt_timeout.min(time_left()), send()).await;
-            if let Ok(Err(error)) = &answer {
-                self.note_failure(error);
-            }
             let answer = answer.unwrap_or_else(|_| {
                 attempt_timeout = attempt_timeout.saturating_mul(2);
                 Err(RequestError::Unknown)
@@ -436,7 +426,7 @@ impl Requests {
     pub(super) async fn maintain(self, settings: Arc<Settings>) {
         tokio::select! {
             biased;
-            () = self.outages.watch_for_freezes(|| self.node.election_timeout()) => {}
+            () = self.freezes.watch(|| self.node.election_timeout()) => {}
             () = self.maintain_store(&settings) => {}
         }
     }

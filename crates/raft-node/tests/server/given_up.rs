@@ -18,7 +18,7 @@ fn send_and_close(cluster: &Servers, node: usize, commands: &[&str]) -> Client {
     client
 }
 
-/// Each list of commands sets the key `late`, and waits in another place.
+/// Each list of commands sets the key `late`, each on another path.
 fn ways_to_write() -> Vec<Vec<&'static str>> {
     let mut ways = vec![
         vec!["SET late 1"],
@@ -27,7 +27,6 @@ fn ways_to_write() -> Vec<Vec<&'static str>> {
         vec!["GET other", "SET late 1"],
         vec!["SET other 1", "PING", "SET late 1"],
         vec!["WATCH other", "MULTI", "SET late 1", "EXEC"],
-        // The end of the stream is far behind the first command.
         vec!["SET late 1"; 3_000],
     ];
     if cfg!(feature = "scripts") {
@@ -38,34 +37,15 @@ fn ways_to_write() -> Vec<Vec<&'static str>> {
 }
 
 #[test]
-fn writes_that_wait_for_a_leader_are_dropped_only_for_clients_that_have_closed() {
+fn node_without_a_leader_drops_a_closed_pipeline_that_takes_many_reads_of_the_socket() {
     let cluster = Servers::start(|settings| settings.limit = std::time::Duration::MAX);
     let [_, cut, other] = cluster.leader_and_others();
     cluster.cut_off(cut);
     wait_until(|| cluster.nodes[cut].status().wait().unwrap().leader.is_none());
-    let mut staying = cluster.redis(cut);
-    staying.send("INCR wanted");
-    let clients: Vec<_> = (ways_to_write().iter())
-        .map(|commands| send_and_close(&cluster, cut, commands))
-        .collect();
-    let reader = send_and_close(&cluster, cut, &["EXISTS late"]);
-    // Clients are accepted in order. So once this one has met the outage a few times, so have the others.
-    for _ in 0..5 {
-        let reply = last_reply(send_and_close(&cluster, cut, &["ONCE 1 SET late 1"]));
-        assert!(reply.starts_with("-TRYAGAIN the write was dropped"), "{reply}");
-    }
+    let set = format!("SET late {}", "x".repeat(1_000));
+    let reply = last_reply(send_and_close(&cluster, cut, &vec![&set[..]; 3_000]));
+    assert!(reply.starts_with("-TRYAGAIN the write was dropped"), "{reply}");
     cluster.reconnect(cut);
-    for (client, commands) in clients.into_iter().zip(ways_to_write()) {
-        let reply = last_reply(client);
-        assert!(
-            reply.starts_with("-TRYAGAIN the write was dropped"),
-            "{}: {reply}",
-            commands[0]
-        );
-    }
-    assert_eq!(last_reply(reader), ":0");
-    let answer = staying.answer();
-    assert!(answer == ":1" || answer.starts_with("-UNKNOWN"), "{answer}");
     assert_eq!(cluster.redis(other).ask_until_known("EXISTS late"), ":0");
 }
 

@@ -4,7 +4,6 @@ use crate::kv::{ID_WAS_USED, KeyValue, Reply, Request, Watched};
 use crate::server::http::conditions::{Conditions, Tags};
 use crate::server::http::memory::Upload;
 use crate::server::http::{ApiState, Failure, bad_request, binary, parameters};
-use crate::server::presence::Presence;
 use axum::extract::{Query, State};
 use axum::http::header::{CONTENT_RANGE, CONTENT_TYPE, ETAG, IF_MATCH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
@@ -129,8 +128,8 @@ async fn submit(
             request: Box::new(request),
         };
     }
-    // Hyper drops this future when the client closes the connection.
-    let client = Presence::new(api.requests.outages().clone(), || false);
+    // Hyper drops this future when the client closes the connection, unless it has sent a further request.
+    let client = api.requests.presence(|| false);
     match api.requests.submit(&request, &client).await? {
         Reply::List(replies) => match replies.iter().find(|reply| matches!(reply, Reply::Error(_))) {
             Some(Reply::Error(text)) => Err(refused(text)),

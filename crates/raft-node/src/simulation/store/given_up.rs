@@ -81,8 +81,7 @@ fn client_that_stays_through_a_freeze_can_close_after_its_next_write() {
 
 #[test]
 fn write_is_dropped_after_a_change_of_leader_however_quick() {
-    // A read could outlast the transfer, so that the write behind it would not notice.
-    for write in ["INCR x\n", "MULTI\nINCR x\nEXEC\n"] {
+    for write in writes() {
         run_quietly(async move |cluster| {
             let [leader, next, _] = roles(cluster)?;
             cluster.leader()?.transfer_leadership(next).await.ok()?;
@@ -91,6 +90,57 @@ fn write_is_dropped_after_a_change_of_leader_however_quick() {
             Some(())
         });
     }
+}
+
+#[test]
+fn write_that_waits_for_a_leader_is_dropped() {
+    for write in writes() {
+        run_quietly(async move |cluster| {
+            let [_, follower, _] = roles(cluster)?;
+            cluster.isolate(follower);
+            sleep(Duration::from_secs(1)).await;
+            let (reply, ()) = tokio::join!(close(send(cluster, follower, write).await), async {
+                sleep(Duration::from_millis(100)).await;
+                cluster.network.heal();
+            });
+            assert!(reply.starts_with(DROPPED), "{write}: {reply}");
+            Some(())
+        });
+    }
+}
+
+#[test]
+fn write_is_dropped_behind_one_that_the_next_leader_has_committed() {
+    run_quietly(async move |cluster| {
+        let [leader, next, other] = roles(cluster)?;
+        // The followers get the first write, but the leader does not learn that.
+        (cluster.network.state().cut).extend([(next, leader), (other, leader)]);
+        let client = send(cluster, leader, "INCR y\nPING\nINCR x\n").await;
+        let (reply, ()) = tokio::join!(close(client), async {
+            sleep(Duration::from_millis(10)).await;
+            cluster.isolate(leader);
+            sleep(Duration::from_millis(600)).await;
+            cluster.network.heal();
+        });
+        assert!(reply.starts_with(DROPPED), "{reply}");
+        assert_eq!(close(send(cluster, next, "GET y\n").await).await, "1");
+        Some(())
+    });
+}
+
+#[test]
+fn write_is_dropped_behind_seconds_of_reads_that_were_unread_during_a_freeze() {
+    run_quietly(async move |cluster| {
+        let [_, follower, _] = roles(cluster)?;
+        cluster.network.state().extra_delay_ms = 10;
+        let client = send(cluster, follower, &("GET y\nPING\n".repeat(200) + "INCR x\n")).await;
+        freeze().await;
+        let started = Instant::now();
+        let reply = close(client).await;
+        assert!(reply.starts_with(DROPPED), "{reply}");
+        assert!(started.elapsed() > Duration::from_secs(2));
+        Some(())
+    });
 }
 
 #[cfg(feature = "scripts")]
@@ -138,13 +188,18 @@ fn healthy_node_runs_all_of_a_closed_pipeline_that_takes_seconds() {
 }
 
 #[test]
-fn follower_does_not_forward_a_write_that_has_waited_in_its_engine() {
+fn engine_returns_a_write_that_has_waited_too_long_in_its_queue() {
     run_quietly(async move |cluster| {
         let [leader, follower, _] = roles(cluster)?;
-        for (node, expected) in [(follower, Err(RequestError::NotApplied)), (leader, Ok(()))] {
+        for (node, wait_ms, expected) in [
+            (follower, 100, Ok(())),
+            (follower, 160, Err(RequestError::NotApplied)),
+            (leader, 900, Ok(())),
+            (leader, 1_100, Err(RequestError::NotApplied)),
+        ] {
             let node = cluster.node(node)?;
             let wanted_at = node.now();
-            sleep(Duration::from_millis(160)).await;
+            sleep(Duration::from_millis(wait_ms)).await;
             let answer = node.submit_wanted(&Request::Tick.encode(), wanted_at).await;
             assert_eq!(answer.map(drop), expected);
         }

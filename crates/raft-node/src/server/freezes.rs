@@ -1,4 +1,4 @@
-//! Notes when this node could not serve its clients: it was frozen, or had lost its leader.
+//! Notices when this process has not run for longer than an election timeout.
 
 use crate::mutex::lock;
 use std::sync::Mutex;
@@ -12,14 +12,16 @@ const FREEZE_MIN: Duration = Duration::from_millis(100);
 const WAKING_TICKS: u8 = 4;
 
 #[derive(Default)]
-pub(super) struct Outages(Mutex<State>);
+pub(super) struct Freezes(Mutex<State>);
 
 #[derive(Default)]
 struct State {
     last_tick: Option<Instant>,
     election_timeout: Duration,
     waking_ticks_left: u8,
-    /// The last moment of the latest outage.
+    /// Clients from the time of the freeze may still wait to be accepted.
+    has_backlog: bool,
+    /// When the node was last waking.
     latest: Option<Instant>,
 }
 
@@ -35,9 +37,9 @@ impl State {
     }
 }
 
-impl Outages {
+impl Freezes {
     /// Runs for ever. A frozen process cannot tell when its input arrived, only that these ticks were missing.
-    pub(super) async fn watch_for_freezes(&self, election_timeout: impl Fn() -> Duration) {
+    pub(super) async fn watch(&self, election_timeout: impl Fn() -> Duration) {
         loop {
             self.tick(election_timeout());
             sleep(TICK_INTERVAL).await;
@@ -48,17 +50,12 @@ impl Outages {
         let (mut state, now) = (lock(&self.0), Instant::now());
         if state.is_waking(now) {
             state.latest = Some(now);
-            state.waking_ticks_left = if state.is_tick_overdue(now) {
-                WAKING_TICKS
-            } else {
-                state.waking_ticks_left.saturating_sub(1)
-            };
+        }
+        state.waking_ticks_left = state.waking_ticks_left.saturating_sub(1);
+        if state.is_tick_overdue(now) {
+            (state.waking_ticks_left, state.has_backlog) = (WAKING_TICKS, true);
         }
         (state.last_tick, state.election_timeout) = (Some(now), election_timeout);
-    }
-
-    pub(super) fn note_lost_leader(&self) {
-        lock(&self.0).latest = Some(Instant::now());
     }
 
     pub(super) fn election_timeout(&self) -> Duration {
@@ -70,9 +67,13 @@ impl Outages {
         lock(&self.0).is_waking(Instant::now())
     }
 
-    /// Gives the connections more time to read their old input.
-    pub(super) fn keep_waking(&self) {
-        lock(&self.0).waking_ticks_left = WAKING_TICKS;
+    /// Keeps the node waking until its listener has no waiting client for the first time.
+    pub(super) fn note_backlog(&self, has_waiting_client: bool) {
+        let mut state = lock(&self.0);
+        state.has_backlog &= has_waiting_client;
+        if state.has_backlog {
+            state.waking_ticks_left = WAKING_TICKS;
+        }
     }
 
     pub(super) fn has_any_between(&self, start: Instant, now: Instant) -> bool {
@@ -87,6 +88,29 @@ impl Outages {
             for _ in 0..2 {
                 sleep(Duration::from_millis(1)).await;
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn node_wakes_until_its_old_backlog_is_accepted_but_not_for_later_clients() {
+        let (freezes, timeout) = (Freezes::default(), Duration::from_millis(150));
+        freezes.tick(timeout);
+        sleep(timeout).await;
+        assert!(!freezes.is_waking());
+        sleep(TICK_INTERVAL).await;
+        assert!(freezes.is_waking());
+        for expected in [true, false] {
+            for _ in 0..2 * WAKING_TICKS {
+                freezes.note_backlog(true);
+                freezes.tick(timeout);
+            }
+            assert_eq!(freezes.is_waking(), expected);
+            freezes.note_backlog(false);
         }
     }
 }
