@@ -67,6 +67,15 @@ pub(crate) fn certificate(config: &Config, node: u32) -> Result<Option<Certifica
     let files = Files::of_node(directory, node);
     let certificate = Certificate::read(&files.certificate, &files.key);
     let certificate = certificate.map_err(|error| Error::Node(error.to_string()))?;
+    // Earlier versions made certificates without this name, and a node must still start with those.
+    if let Some(announced) = config.node(node)?.announced_redis()
+        && !is_valid_for(&files.certificate, host_of(&announced))
+    {
+        log::warn!(
+            "{} is not valid for {announced}, which Sentinel names: run `raftarium certs` again",
+            files.certificate.display()
+        );
+    }
     match hosts(config.node(node)?).find(|host| !is_valid_for(&files.certificate, host)) {
         Some(host) => Err(Error::Node(format!(
             "{} is not valid for {host}, so clients would refuse it: run `raftarium certs` again, and copy the new files to \

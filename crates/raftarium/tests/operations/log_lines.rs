@@ -31,6 +31,7 @@ fn every_line_begins_with_the_date() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn node_warns_if_its_name_resolves_to_a_loopback_address() {
     let mut cluster = Cluster::configured("log-loopback", 1, "");
