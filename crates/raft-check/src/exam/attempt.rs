@@ -257,12 +257,21 @@ impl<'a> Attempt<'a> {
         Ok(None)
     }
 
+    /// Returns whether the node has since campaigned in a later term. It may repeat such a request, which is no different
+    /// from a copy that the network has delayed, and says nothing about its role.
+    pub(super) fn is_left_over(&self, request: &Request) -> bool {
+        request.kind != Kind::PreVote && request.term < self.own_term
+    }
+
+    /// Skips the requests that are left over from earlier terms.
     pub(super) fn wait_for_request(
         &mut self,
         limit: Duration,
         is_awaited: impl Fn(&Request) -> bool,
     ) -> Result<Option<Request>, StopReason> {
-        let number = self.wait(limit, |_, event| event.request().is_some_and(&is_awaited))?;
+        let number = self.wait(limit, |attempt, event| {
+            (event.request()).is_some_and(|request| !attempt.is_left_over(request) && is_awaited(request))
+        })?;
         self.proof_event = number;
         Ok(number.and_then(|number| self.wire.event(number).request().cloned()))
     }

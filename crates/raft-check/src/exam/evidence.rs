@@ -21,7 +21,7 @@ impl Attempt<'_> {
     /// Returns whether the node's latest request was a leader's.
     pub(super) fn leads(&self) -> bool {
         self.own_requests()
-            .next_back()
+            .rfind(|(_, request)| !self.is_left_over(request))
             .is_some_and(|(_, request)| request.kind.is_from_leader())
     }
 

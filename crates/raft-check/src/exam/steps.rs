@@ -266,7 +266,9 @@ impl Attempt<'_> {
     }
 
     fn lead(&mut self, term: i64) -> StepResult {
-        let (after, limit) = (self.sent_term.max(self.own_term), self.spelling.overdue());
+        // A candidate that asks again can still win an election that the script has not seen.
+        let known = self.own_term.min(self.last_term_mapping().1);
+        let (after, limit) = (self.sent_term.max(known), self.spelling.overdue());
         let led = self.wait_for_request(limit, |request| {
             request.kind.is_from_leader() && request.term > after
         })?;
