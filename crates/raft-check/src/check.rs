@@ -150,7 +150,7 @@ pub fn check(
     let is_referred_to = |job: &Job| {
         let mut simpler = outcomes
             .iter()
-            .filter_map(|outcome| outcome.simpler_exam.as_ref());
+            .flat_map(|outcome| outcome.simpler_exam.iter().chain(&outcome.exam_of_proof));
         simpler.any(|(name, _)| *name == job.rule().name)
     };
     others.retain(is_referred_to);
@@ -234,11 +234,13 @@ fn refer_to_simpler_exam(
     Outcome {
         mut finding,
         simpler_exam,
+        exam_of_proof,
         ..
     }: Outcome,
     verdicts: &BTreeMap<String, Verdict>,
 ) -> Finding {
-    let Some((name, what)) = simpler_exam else {
+    let exam_of_proof = exam_of_proof.filter(|(name, _)| verdicts.get(name) == Some(&Verdict::Broken));
+    let Some((name, what)) = exam_of_proof.or(simpler_exam) else {
         return finding;
     };
     match (verdicts.get(&name), finding.verdict) {

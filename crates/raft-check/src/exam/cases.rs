@@ -1,5 +1,6 @@
 //! Splits an exam into cases that can run at the same time, and finds the result of the whole.
 
+use crate::exam::late_refusals::Refused;
 use crate::exam::script::{self, Line};
 use crate::exam::{Exam, Outcome, three};
 use crate::report::Verdict;
@@ -14,7 +15,7 @@ pub(super) struct Case {
     /// In the table, a sentence that names the case.
     pub(super) situation: Option<String>,
     #[serde(default = "three")]
-    nodes: usize,
+    pub(super) nodes: usize,
     #[serde(deserialize_with = "script::deserialize")]
     pub(super) script: Vec<Line>,
 }
@@ -39,14 +40,22 @@ impl Exam {
             needs: self.needs(),
             cases: Vec::new(),
             small_logs: None,
+            late_refusals: None,
             ..self.clone()
         };
-        let cases = self.cases.iter().cloned().chain(enumerated).map(|case| Self {
-            situation: case.situation,
-            nodes: case.nodes,
-            script: case.script,
-            ..single.clone()
-        });
+        let late = self.late_refusals.into_iter().flat_map(Refused::cases);
+        let cases = self
+            .cases
+            .iter()
+            .cloned()
+            .chain(late)
+            .chain(enumerated)
+            .map(|case| Self {
+                situation: case.situation,
+                nodes: case.nodes,
+                script: case.script,
+                ..single.clone()
+            });
         let own = (!self.script.is_empty()).then(|| single.clone());
         own.into_iter().chain(cases).collect()
     }
@@ -89,6 +98,7 @@ mod tests {
             .iter()
             .filter(|exam| exam.rule.name.starts_with("on-"))
         {
+            count += exam.late_refusals.map_or(0, |refused| refused.cases().len());
             let name = &exam.rule.name["on-".len()..];
             let is_reply =
                 name.starts_with(['g', 'r']) || ["accepted-append", "snapshot-reply"].contains(&name);
@@ -117,7 +127,7 @@ mod tests {
                 }
             }
         }
-        assert_eq!(count, 102, "the guide has this number");
+        assert_eq!(count, 125, "the guide has this number");
     }
 
     #[test]

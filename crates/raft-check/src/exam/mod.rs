@@ -10,6 +10,7 @@ mod evidence;
 mod exchange;
 mod experiments;
 mod lab_calls;
+mod late_refusals;
 mod live_peer;
 mod peer;
 mod repeats;
@@ -29,7 +30,7 @@ use crate::exam::cases::Case;
 use crate::exam::copies::NodeCopies;
 use crate::exam::repeats::Overlap;
 use crate::exam::script::{Line, Step};
-use crate::message::Kind;
+use crate::message::{Kind, Meaning};
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
@@ -45,6 +46,7 @@ const OVERDUE_ATTEMPTS_MIN: usize = 3;
 pub(crate) const JOBS_ADVICE: &str = " If the machine is busy, use `--jobs 1`.";
 
 const INSTALL_SNAPSHOT: &str = "install-snapshot";
+const FOLLOWER_APPLIES: &str = "follower-applies";
 
 const EXAM_FILES: [&str; 7] = [
     include_str!("../../exams/elections.toml"),
@@ -80,6 +82,7 @@ pub(crate) struct Exam {
     #[serde(default, rename = "case")]
     cases: Vec<Case>,
     small_logs: Option<small_scripts::Group>,
+    late_refusals: Option<late_refusals::Refused>,
     /// For a case that overlaps other exams, a sentence that names it.
     #[serde(skip)]
     situation: Option<String>,
@@ -99,6 +102,8 @@ pub(crate) struct Outcome {
     failure: String,
     /// A simpler exam that may fail for the same reason, and what the node has done in this one.
     pub(crate) simpler_exam: Option<(String, String)>,
+    /// The same as `simpler_exam`, but the likelier cause: the exam about the message that proves the failure.
+    pub(crate) exam_of_proof: Option<(String, String)>,
     /// Other exams may explain the failure, if they are part of the check.
     overlap: Option<Overlap>,
 }
@@ -109,6 +114,7 @@ impl From<Finding> for Outcome {
             finding,
             failure: String::new(),
             simpler_exam: None,
+            exam_of_proof: None,
             overlap: None,
         }
     }
@@ -357,6 +363,7 @@ impl Exam {
         Outcome {
             finding: self.downgrade_if_guessed(attempt, finding, &what),
             simpler_exam: None,
+            exam_of_proof: None,
             overlap: None,
             failure: what,
         }
@@ -384,11 +391,19 @@ impl Exam {
             .after
             .as_deref()
             .or(line.step.basic_exam().filter(|_| line.step.reveals_log_end()));
-        let simpler_exam =
-            simpler_exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
+        // Many exams read the commit index from what the node applies, so a bug in applying fails them all.
+        let proof = attempt
+            .proof_event
+            .map(|number| &attempt.wire.event(number).meaning);
+        let exam_of_proof = matches!(proof, Some(Meaning::Applied(..))).then_some(FOLLOWER_APPLIES);
+        let refer = |exam: Option<&str>| {
+            exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken)
+                .map(|name| (name.to_owned(), what.clone()))
+        };
         Outcome {
             overlap: self.situation.as_ref().map(|_| Overlap::SameFailure),
-            simpler_exam: simpler_exam.map(|name| (name.to_owned(), what.clone())),
+            simpler_exam: refer(simpler_exam),
+            exam_of_proof: refer(exam_of_proof),
             failure: what,
             finding,
         }
