@@ -1,5 +1,9 @@
 //! The bugs that can be planted in a Raft of any style.
 
+use crate::message::Call;
+use crate::raft::Role;
+use std::cmp::Ordering;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Bug {
     VotesTwice,
@@ -55,10 +59,14 @@ pub(crate) enum Bug {
     RefusesKnownSnapshot,
     RareHeartbeats,
     CrashesOnConflict,
+    FollowerAppliesAgain,
+    /// It takes a reply's term for a new one if it is above the request's. That happens only for this call, in this
+    /// role, and if the term compares with the node's own in this way.
+    ComparesReplyWithRequest(Call, Role, Ordering),
 }
 
 /// Each bug, and the exam that is meant to find it.
-pub(crate) const BUGS: [(Bug, &str); 53] = [
+pub(crate) const BUGS: [(Bug, &str); 56] = [
     (Bug::VotesTwice, "one-vote"),
     (Bug::CountsVotesTwice, "repeated-vote"),
     (Bug::SteppingDownClearsVote, "candidate-vote-kept"),
@@ -112,4 +120,13 @@ pub(crate) const BUGS: [(Bug, &str); 53] = [
     (Bug::RefusesKnownSnapshot, "lost-snapshot-reply"),
     (Bug::RareHeartbeats, "heartbeat-interval"),
     (Bug::CrashesOnConflict, "previous-term"),
+    (Bug::FollowerAppliesAgain, "follower-applies"),
+    (
+        Bug::ComparesReplyWithRequest(Call::Vote, Role::Candidate, Ordering::Equal),
+        "on-refused-vote",
+    ),
+    (
+        Bug::ComparesReplyWithRequest(Call::Append, Role::Candidate, Ordering::Less),
+        "on-refused-append",
+    ),
 ];

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub(crate) enum Message {
     PreVote(VoteRequest),
@@ -30,6 +30,25 @@ pub(crate) enum Message {
     },
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Call {
+    Vote,
+    Append,
+    Snapshot,
+}
+
+impl Message {
+    /// Returns the call and the term of a reply, unless it is to a pre-vote.
+    pub(crate) const fn as_reply(&self) -> Option<(Call, i64)> {
+        match self {
+            Self::RequestVoteReply { term, .. } => Some((Call::Vote, *term)),
+            Self::AppendEntriesReply(reply) => Some((Call::Append, reply.term)),
+            Self::InstallSnapshotReply { term, .. } => Some((Call::Snapshot, *term)),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct VoteRequest {
     pub(crate) term: i64,
@@ -38,7 +57,7 @@ pub(crate) struct VoteRequest {
     pub(crate) last_log_term: i64,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Append {
     pub(crate) term: i64,
     pub(crate) leader_id: usize,

@@ -1,7 +1,7 @@
 //! The Raft of Figures 2 and 13, with a key-value store whose reads go through the log.
 
 use crate::bug::Bug;
-use crate::message::{Append, AppendReply, Entry, Message, Snapshot, VoteRequest};
+use crate::message::{Append, AppendReply, Call, Entry, Message, Snapshot, VoteRequest};
 use crate::style::{AfterRestart, AppendInsideSnapshot, HeartbeatReply, Hint, Style};
 use fastrand::Rng;
 use serde::{Deserialize, Serialize};
@@ -23,8 +23,8 @@ pub(crate) struct PersistentState {
     log: Vec<Entry>,
 }
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Role {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Role {
     #[default]
     Follower,
     PreCandidate,
@@ -79,6 +79,11 @@ pub(crate) struct Raft {
     last_id: u64,
     /// The previous and the last index of each request that was sent as the leader of this term.
     sent: BTreeMap<u64, (i64, i64)>,
+    /// The term in which each request was sent.
+    sent_in: BTreeMap<u64, i64>,
+    /// The requests that it repeats, by peer.
+    unanswered: BTreeMap<(usize, Call), Message>,
+    repeat_at: Option<Duration>,
     /// Clients by the index and term of their entries.
     waiting: BTreeMap<(i64, i64), Value>,
 }
@@ -120,12 +125,20 @@ impl Raft {
     }
 
     pub(crate) fn deadline(&self) -> Duration {
-        self.apply_at.map_or(self.timer, |at| at.min(self.timer))
+        [self.apply_at, self.repeat_at]
+            .into_iter()
+            .flatten()
+            .fold(self.timer, Duration::min)
     }
 
     pub(crate) fn tick(&mut self) {
         if self.apply_at.take_if(|at| *at <= self.now).is_some() {
             self.apply();
+        }
+        if self.repeat_at.take_if(|at| *at <= self.now).is_some() {
+            for ((peer, _), message) in self.unanswered.clone() {
+                self.send(peer, message);
+            }
         }
         if self.timer <= self.now {
             match self.role {
@@ -151,6 +164,12 @@ impl Raft {
         in_reply_to: Option<u64>,
         message: Message,
     ) -> Option<Message> {
+        if let Some((call, term)) = message.as_reply() {
+            self.unanswered.remove(&(from, call));
+            if in_reply_to.is_some_and(|id| self.sent_in.get(&id).is_some_and(|asked| term > *asked)) {
+                self.compare_with_request(call, term);
+            }
+        }
         let (role, old_term) = (self.role, self.state.term);
         let has_leader = role == Role::Leader
             || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
@@ -359,6 +378,21 @@ impl Raft {
                 self.persist();
             }
         }
+    }
+
+    /// Handles a reply whose term is above that of its request.
+    fn compare_with_request(&mut self, call: Call, term: i64) {
+        if self.has(Bug::ComparesReplyWithRequest(
+            call,
+            self.role,
+            term.cmp(&self.state.term),
+        )) {
+            (self.state.term, self.state.voted_for) = (term, None);
+        } else if !self.style.yields_to_late_refusal {
+            return;
+        }
+        self.role = Role::Follower;
+        self.reset_timer();
     }
 
     fn campaign(&mut self, role: Role) {
@@ -734,12 +768,13 @@ impl Raft {
     }
 
     fn apply(&mut self) {
+        let mut repeats = self.role == Role::Follower && self.has(Bug::FollowerAppliesAgain);
         while let Some(entry) = self
             .entry(self.applied + 1)
             .filter(|entry| entry.index <= self.commit)
             .cloned()
         {
-            self.applied = entry.index;
+            self.applied = entry.index - i64::from(std::mem::take(&mut repeats));
             if self.style.skips_first_entry && entry.index == 1 {
                 continue;
             }
@@ -820,7 +855,22 @@ impl Raft {
     }
 
     fn send(&mut self, to: usize, message: Message) {
+        let repeated = match &message {
+            Message::RequestVote(_) if self.style.repeats_votes => Some(Call::Vote),
+            Message::AppendEntries(append) if self.style.repeats_appends && !append.entries.is_empty() => {
+                Some(Call::Append)
+            }
+            _ => None,
+        };
+        if let Some(call) = repeated {
+            self.unanswered
+                .entry((to, call))
+                .or_insert_with(|| message.clone());
+            // Out of step with the heartbeats, so that either can come first.
+            self.repeat_at.get_or_insert(self.now + self.timers().1 * 2 / 3);
+        }
         self.last_id += 1;
+        self.sent_in.insert(self.last_id, self.state.term);
         self.effects.push(Effect::Request {
             to,
             id: self.last_id,

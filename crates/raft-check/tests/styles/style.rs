@@ -162,6 +162,12 @@ pub(crate) struct Style {
     pub(crate) waits_after_win: bool,
     /// A leader that hears no majority steps down in its own term.
     pub(crate) checks_quorum: bool,
+    /// It repeats one unanswered append for each peer, unchanged, until a reply comes: in any role, and in later terms.
+    pub(crate) repeats_appends: bool,
+    /// The same for a vote request.
+    pub(crate) repeats_votes: bool,
+    /// It steps down if a reply's term is above the request's, but keeps its term and its vote. No seed draws it.
+    pub(crate) yields_to_late_refusal: bool,
     pub(crate) ends_after_crash: bool,
     /// It does not flush its output, so it cannot be checked, and no seed draws it.
     pub(crate) buffers_output: bool,
@@ -303,6 +309,7 @@ impl Style {
         if one_in(rng, 12) {
             style.heartbeat_reply = HeartbeatReply::AlwaysTrue;
         }
+        (style.repeats_appends, style.repeats_votes) = (one_in(rng, 5), one_in(rng, 8));
         style.resolve_conflicts()
     }
 
@@ -375,6 +382,8 @@ impl Style {
             | Bug::IgnoresSnapshots => {
                 self.lacks_snapshots = false;
             }
+            Bug::FollowerAppliesAgain => self.lacks_applied = false,
+            Bug::ComparesReplyWithRequest(..) => self.omits_in_reply_to = false,
             Bug::RareHeartbeats => (self.timers_ms, self.checks_quorum) = (Some((300, 750)), false),
             Bug::GrantedVoteResetsNoTimer => self.new_term_resets_timer = false,
             Bug::RefusalEchoesOldTerm => self.refuses_votes_silently = false,

@@ -1,10 +1,13 @@
 //! Each verdict of a scripted exam has its evidence.
 
 use crate::bug::Bug;
+use crate::message::Call;
+use crate::raft::Role;
 use crate::style::{AfterRestart, AppendInsideSnapshot, HeartbeatReply, Hint, Style};
 use crate::{print, run};
 use raft_check::Finding;
 use raft_check::Verdict::{self, Broken, CannotTell, NotWrittenYet, Passed};
+use std::cmp::Ordering;
 
 fn findings(style: Style, only: &str) -> Vec<Finding> {
     let result = run(style, 0, &only.split(' ').map(str::to_owned).collect::<Vec<_>>());
@@ -280,5 +283,71 @@ fn program_whose_timers_wait_for_input_gets_that_hint() {
                 .unwrap_or(found.reason)
                 .contains("while no message arrives")
         );
+    }
+}
+
+#[test]
+fn repeated_request_of_an_earlier_term_is_no_new_election() {
+    for repeats_appends in [true, false] {
+        let style = Style {
+            repeats_appends,
+            repeats_votes: !repeats_appends,
+            ..Style::default()
+        };
+        assert_eq!(verdicts(style, "on-granted-vote on-accepted-append"), [Passed; 2]);
+    }
+}
+
+#[test]
+fn candidate_that_asks_again_may_win_its_first_election() {
+    let style = Style {
+        repeats_votes: true,
+        campaigns_at_start: true,
+        ..Style::default()
+    };
+    assert_eq!(verdicts(style, "majority-wins"), [Passed]);
+}
+
+#[test]
+fn late_refusal_must_change_neither_term_nor_vote_in_any_role() {
+    let mut missed = Vec::new();
+    for (call, exam) in [
+        (Call::Vote, "on-refused-vote"),
+        (Call::Append, "on-refused-append"),
+        (Call::Snapshot, "on-snapshot-reply"),
+    ] {
+        for role in [Role::Follower, Role::Candidate, Role::Leader] {
+            for order in [Ordering::Less, Ordering::Equal] {
+                let bug = Bug::ComparesReplyWithRequest(call, role, order);
+                let found = findings(Style::default().with(bug), exam).remove(0);
+                if found.verdict != Broken || !found.hint.unwrap().contains("not with that of its request") {
+                    missed.push(bug);
+                }
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn late_refusal_may_end_a_role() {
+    let style = Style {
+        yields_to_late_refusal: true,
+        ..Style::default()
+    };
+    assert_eq!(verdicts(style, "on-refused-vote on-refused-append"), [Passed; 2]);
+}
+
+#[test]
+fn entry_that_is_applied_again_is_blamed_on_no_other_rule() {
+    let style = Style::default().with(Bug::FollowerAppliesAgain);
+    for found in findings(style, "stale-tail refused-commit") {
+        assert_eq!(
+            (found.verdict, found.hint),
+            (CannotTell, None),
+            "{}",
+            found.rule.name
+        );
+        assert!(found.reason.contains("`follower-applies` is broken too"));
     }
 }
