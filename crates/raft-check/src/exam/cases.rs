@@ -1,7 +1,7 @@
 //! Splits an exam into cases that can run at the same time, and finds the result of the whole.
 
-use crate::exam::late_refusals::Refused;
 use crate::exam::script::{self, Line};
+use crate::exam::stale_refusals::Refused;
 use crate::exam::{Exam, Outcome, three};
 use crate::report::Verdict;
 use crate::spelling::Spelling;
@@ -40,15 +40,15 @@ impl Exam {
             needs: self.needs(),
             cases: Vec::new(),
             small_logs: None,
-            late_refusals: None,
+            stale_refusals: None,
             ..self.clone()
         };
-        let late = self.late_refusals.into_iter().flat_map(Refused::cases);
+        let stale = self.stale_refusals.into_iter().flat_map(Refused::cases);
         let cases = self
             .cases
             .iter()
             .cloned()
-            .chain(late)
+            .chain(stale)
             .chain(enumerated)
             .map(|case| Self {
                 situation: case.situation,
@@ -98,7 +98,7 @@ mod tests {
             .iter()
             .filter(|exam| exam.rule.name.starts_with("on-"))
         {
-            count += exam.late_refusals.map_or(0, |refused| refused.cases().len());
+            count += exam.stale_refusals.map_or(0, |refused| refused.cases().len());
             let name = &exam.rule.name["on-".len()..];
             let is_reply =
                 name.starts_with(['g', 'r']) || ["accepted-append", "snapshot-reply"].contains(&name);

@@ -10,7 +10,6 @@ mod evidence;
 mod exchange;
 mod experiments;
 mod lab_calls;
-mod late_refusals;
 mod live_peer;
 mod peer;
 mod repeats;
@@ -18,6 +17,7 @@ mod roles;
 mod script;
 mod small_logs;
 mod small_scripts;
+mod stale_refusals;
 mod steps;
 
 pub(crate) use cases::CaseOutcomes;
@@ -82,7 +82,7 @@ pub(crate) struct Exam {
     #[serde(default, rename = "case")]
     cases: Vec<Case>,
     small_logs: Option<small_scripts::Group>,
-    late_refusals: Option<late_refusals::Refused>,
+    stale_refusals: Option<stale_refusals::Refused>,
     /// For a case that overlaps other exams, a sentence that names it.
     #[serde(skip)]
     situation: Option<String>,

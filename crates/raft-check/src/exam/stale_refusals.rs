@@ -109,20 +109,20 @@ impl Refused {
             // With a no-op in its log, a leader refuses C even without its vote. B's heartbeat shows its term.
             (Role::Leader, Ordering::Less) => "wait briefly
                 ! B sends heartbeat -> refused
-                see: late-refusal
+                see: stale-refusal
                 ! that reply has your term
-                see: late-refusal"
+                see: stale-refusal"
                 .to_owned(),
             (Role::Leader, Ordering::Equal) => format!(
                 "wait briefly
                 {asks}
                 ! C sends vote -> refused
-                see: late-refusal"
+                see: stale-refusal"
             ),
             _ => format!(
                 "{asks}
                 ! you keep refusing C
-                see: late-refusal
+                see: stale-refusal
                 ! you time out after term 7
                 see: no-change"
             ),
