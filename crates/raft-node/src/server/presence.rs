@@ -15,10 +15,19 @@ use tokio::time::Instant;
 /// How long a delay also counts for the commands behind it in a pipeline that keeps moving.
 const DELAY_COUNTS_FOR: Duration = Duration::from_secs(1);
 
+/// What a look at a client's connection shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Input {
+    Open,
+    /// The client's system may hold more data, and the end of the connection behind it.
+    Arriving,
+    Closed,
+}
+
 pub(super) struct Presence {
     freezes: Arc<Freezes>,
     members: Members,
-    is_closed: Box<dyn Fn() -> bool + Send + Sync>,
+    look: Box<dyn Fn() -> Input + Send + Sync>,
     state: Mutex<State>,
 }
 
@@ -36,7 +45,7 @@ impl Presence {
     pub(super) fn new(
         freezes: Arc<Freezes>,
         members: Members,
-        is_closed: impl Fn() -> bool + Send + Sync + 'static,
+        look: impl Fn() -> Input + Send + Sync + 'static,
     ) -> Self {
         Self {
             state: Mutex::new(State {
@@ -47,7 +56,7 @@ impl Presence {
             }),
             freezes,
             members,
-            is_closed: Box::new(is_closed),
+            look: Box::new(look),
         }
     }
 
@@ -70,14 +79,20 @@ impl Presence {
         lock(&self.state).delayed.take_if(|_| is_drained());
     }
 
-    /// Returns whether the client's writes must be dropped. Once they must, that holds for all later ones.
-    pub(super) fn has_left(&self) -> bool {
-        let mut state = lock(&self.state);
-        self.check(&mut state, Instant::now());
-        state.has_left
+    /// Looks at the connection if there was a delay. [`Input::Closed`] means that the client has left.
+    pub(super) fn check_now(&self) -> Input {
+        self.check(&mut lock(&self.state), Instant::now())
     }
 
-    fn check(&self, state: &mut State, now: Instant) {
+    /// Returns whether a check has found that the client has left. All its later writes must then be dropped, too.
+    pub(super) fn has_left(&self) -> bool {
+        lock(&self.state).has_left
+    }
+
+    fn check(&self, state: &mut State, now: Instant) -> Input {
+        if state.has_left {
+            return Input::Closed;
+        }
         let waited = now.duration_since(state.waits_since);
         let leadership = std::mem::replace(&mut state.leadership, self.members.leadership());
         // Clients that follow Sentinel leave when the leader changes, however short their wait has been.
@@ -89,6 +104,8 @@ impl Presence {
             state.delayed = Some(now);
         }
         (state.delayed).take_if(|delayed| now.duration_since(*delayed) > DELAY_COUNTS_FOR);
-        state.has_left = state.has_left || state.delayed.is_some() && (self.is_closed)();
+        let input = state.delayed.map_or(Input::Open, |_| (self.look)());
+        state.has_left = input == Input::Closed;
+        input
     }
 }

@@ -190,7 +190,7 @@ impl Drop for Connection {
 
 impl Connection {
     fn new<S>(socket: &Socket<S>, requests: Requests, settings: Arc<Settings>, shared: Arc<Shared>) -> Self {
-        let presence = Arc::new(requests.presence(socket.reader.close_detector()));
+        let presence = Arc::new(requests.presence(socket.reader.watcher()));
         let id = shared.connections.fetch_add(1, Ordering::Relaxed) + 1;
         shared.connected.fetch_add(1, Ordering::Relaxed);
         Self {

@@ -5,7 +5,7 @@ use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::mutex::lock;
 use crate::server::Settings;
 use crate::server::freezes::Freezes;
-use crate::server::presence::Presence;
+use crate::server::presence::{Input, Presence};
 use crate::server::turns::Turns;
 use crate::{Node, RequestError};
 use raft::Status;
@@ -25,6 +25,9 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 const EXPIRY_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a write waits for the leader to raise the command version.
 const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a delayed write waits for the rest of its client's input, which may end with a closed connection.
+const ARRIVAL_TIMEOUT: Duration = Duration::from_millis(200);
+const ARRIVAL_POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// Time limit for a readiness check. Kubernetes waits for one second.
 pub(super) const READINESS_TIMEOUT: Duration = Duration::from_millis(800);
@@ -80,9 +83,9 @@ impl Requests {
         &self.freezes
     }
 
-    /// Begins to follow a client. `is_closed` looks at its connection.
-    pub(super) fn presence(&self, is_closed: impl Fn() -> bool + Send + Sync + 'static) -> Presence {
-        Presence::new(self.freezes.clone(), self.node.members().clone(), is_closed)
+    /// Begins to follow a client. `look` looks at its connection.
+    pub(super) fn presence(&self, look: impl Fn() -> Input + Send + Sync + 'static) -> Presence {
+        Presence::new(self.freezes.clone(), self.node.members().clone(), look)
     }
 
     pub(super) fn is_leader(&self) -> bool {
@@ -167,10 +170,7 @@ impl Requests {
         if answered == writes.len() {
             return Ok(());
         }
-        let wanted_at = self.begin_check().await;
-        if client.has_left() {
-            return Err(RequestError::Abandoned);
-        }
+        let wanted_at = self.check_clients(&[client]).await?;
         let submit = |bytes: &Vec<u8>| self.node.submit_wanted(bytes, wanted_at).into_future();
         let open: Vec<_> = writes.iter().skip(answered).take(count).map(submit).collect();
         let mut failed = Vec::new();
@@ -188,19 +188,15 @@ impl Requests {
         failed.into_iter().next().map_or(Ok(()), Err)
     }
 
-    /// Submits the transaction of some scripts, unless `has_left` says so of one of their clients. They run again instead
-    /// of a retry.
+    /// Submits the transaction of some scripts, unless one of their clients has left. They run again instead of a retry.
     pub(super) async fn submit_without_retry(
         &self,
         transaction: &[u8],
-        has_left: impl FnOnce() -> bool,
+        clients: &[&Presence],
     ) -> Result<Reply, RequestError> {
         self.check_writable()?;
         self.wait_for_version(Instant::now()).await;
-        let wanted_at = self.begin_check().await;
-        if has_left() {
-            return Err(RequestError::Abandoned);
-        }
+        let wanted_at = self.check_clients(clients).await?;
         let answer = self.node.submit_wanted(transaction, wanted_at).into_future();
         let answer = timeout(self.limit, answer)
             .await
@@ -208,11 +204,24 @@ impl Requests {
         Ok(Reply::decode(&answer?))
     }
 
-    /// Prepares a check of a client's connection. Returns a time before it, so that the engine notices any later freeze.
-    async fn begin_check(&self) -> std::time::Instant {
-        let now = self.node.now();
-        self.freezes.wait_for_sockets().await;
-        now
+    /// Fails if one of these clients has left. Returns a time before the check, so that the engine notices a later freeze.
+    async fn check_clients(&self, clients: &[&Presence]) -> Result<std::time::Instant, RequestError> {
+        let mut waited = Duration::ZERO;
+        loop {
+            let (now, mut is_arriving) = (self.node.now(), false);
+            self.freezes.wait_for_sockets().await;
+            for client in clients {
+                is_arriving |= client.check_now() == Input::Arriving;
+            }
+            if clients.iter().any(|client| client.has_left()) {
+                return Err(RequestError::Abandoned);
+            }
+            if !is_arriving || waited >= ARRIVAL_TIMEOUT {
+                return Ok(now);
+            }
+            sleep(ARRIVAL_POLL_INTERVAL).await;
+            waited = waited.saturating_add(ARRIVAL_POLL_INTERVAL);
+        }
     }
 
     /// When the last member has been updated, waits for the new command version, so that the request does not get

@@ -4,6 +4,7 @@ use crate::kv::{ID_WAS_USED, KeyValue, Reply, Request, Watched};
 use crate::server::http::conditions::{Conditions, Tags};
 use crate::server::http::memory::Upload;
 use crate::server::http::{ApiState, Failure, bad_request, binary, parameters};
+use crate::server::presence::Input;
 use axum::extract::{Query, State};
 use axum::http::header::{CONTENT_RANGE, CONTENT_TYPE, ETAG, IF_MATCH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
@@ -129,7 +130,7 @@ async fn submit(
         };
     }
     // Hyper drops this future when the client closes the connection, unless it has sent a further request.
-    let client = api.requests.presence(|| false);
+    let client = api.requests.presence(|| Input::Open);
     match api.requests.submit(&request, &client).await? {
         Reply::List(replies) => match replies.iter().find(|reply| matches!(reply, Reply::Error(_))) {
             Some(Reply::Error(text)) => Err(refused(text)),

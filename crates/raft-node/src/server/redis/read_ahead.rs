@@ -3,19 +3,26 @@
 
 use crate::mutex::lock;
 use crate::server::pipeline::now_or_never;
+use crate::server::presence::Input;
 use crate::server::redis::Buffer;
 use std::io;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
+use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::coop::unconstrained;
+use tokio::time::Instant;
 
 /// For all clients together. Linux holds up to 10 MiB of a connection that its client has closed.
 pub(super) const SHARED_BYTES_MAX: usize = 16 << 20;
 /// A client can always have one read of this size, however much the others have.
 const READ_BYTES: u16 = 16 << 10;
+/// A sender that has had to wait for this node fills its packets. After a smaller read, it holds nothing back.
+const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
+/// How long such a sender may take for its next packet, once this node has made room.
+const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
 
 /// The reading half of a client's stream.
 pub(super) struct ReadAhead(Arc<Mutex<State>>);
@@ -24,6 +31,7 @@ struct State {
     reader: Box<dyn AsyncRead + Send + Unpin>,
     ahead: Buffer,
     is_closed: bool,
+    last_full_packet: Option<Instant>,
     shared_bytes: Arc<Semaphore>,
     /// The part of `shared_bytes` that `ahead` takes.
     permits: Vec<OwnedSemaphorePermit>,
@@ -36,37 +44,58 @@ impl ReadAhead {
             reader: Box::new(reader),
             ahead: Buffer::default(),
             is_closed: false,
+            last_full_packet: None,
             shared_bytes,
             permits: Vec::new(),
         })))
     }
 
-    /// Returns a function that says whether the client has closed the connection. It replaces the stream's waker, so
+    /// Returns a function that looks at the connection. It replaces the stream's waker, so
     /// call it only while the connection does not wait for input.
-    pub(super) fn close_detector(&self) -> impl Fn() -> bool + Send + Sync + use<> {
+    pub(super) fn watcher(&self) -> impl Fn() -> Input + Send + Sync + use<> {
         let state = Arc::downgrade(&self.0);
-        move || (state.upgrade()).is_none_or(|state| lock(&state).fill().is_closed)
+        move || (state.upgrade()).map_or(Input::Closed, |state| lock(&state).fill())
     }
 
     pub(super) fn is_drained(&self) -> bool {
-        lock(&self.0).fill().ahead.is_empty()
+        let mut state = lock(&self.0);
+        state.fill();
+        state.ahead.is_empty()
     }
 }
 
 impl State {
     /// Reads what has arrived, without waiting.
-    fn fill(&mut self) -> &Self {
+    fn fill(&mut self) -> Input {
         let mut bytes = vec![0; READ_BYTES.into()];
         while !self.is_closed && self.reserve() {
             // Tokio would otherwise interrupt a busy task, which looks as if nothing had arrived.
             match now_or_never(unconstrained(self.reader.read(&mut bytes))) {
                 Some(Ok(0) | Err(_)) => self.is_closed = true,
-                Some(Ok(count)) => self.ahead.push(&bytes[..count]),
+                Some(Ok(count)) => {
+                    self.note_read(count);
+                    self.ahead.push(&bytes[..count]);
+                }
+                None if self
+                    .last_full_packet
+                    .is_some_and(|at| at.elapsed() < NEXT_PACKET_WAIT) =>
+                {
+                    return Input::Arriving;
+                }
                 None => break,
             }
         }
-        self.release();
-        self
+        if self.is_closed {
+            Input::Closed
+        } else {
+            Input::Open
+        }
+    }
+
+    fn note_read(&mut self, count: usize) {
+        if count >= FULL_PACKET_BYTES_MIN {
+            self.last_full_packet = Some(Instant::now());
+        }
     }
 
     fn permits_needed(&self) -> usize {
@@ -98,7 +127,10 @@ impl AsyncRead for ReadAhead {
     ) -> Poll<io::Result<()>> {
         let mut state = lock(&self.0);
         if state.ahead.is_empty() && !state.is_closed {
-            return Pin::new(&mut state.reader).poll_read(context, out);
+            let room = out.remaining();
+            let read = Pin::new(&mut state.reader).poll_read(context, out);
+            state.note_read(room - out.remaining());
+            return read;
         }
         let count = state.ahead.front().len().min(out.remaining());
         out.put_slice(&state.ahead.front()[..count]);
@@ -123,11 +155,11 @@ mod tests {
             ReadAhead::new(server, shared_bytes.clone())
         };
         let mut large = [closed_after(&sent).await, closed_after(&sent).await];
-        assert!(large[0].close_detector()());
-        assert!(!large[1].close_detector()());
-        assert!(closed_after(b"SET x 1\r\n").await.close_detector()());
+        assert_eq!(large[0].watcher()(), Input::Closed);
+        assert_eq!(large[1].watcher()(), Input::Open);
+        assert_eq!(closed_after(b"SET x 1\r\n").await.watcher()(), Input::Closed);
         for reader in &mut large {
-            assert!(reader.close_detector()());
+            assert_eq!(reader.watcher()(), Input::Closed);
             let mut received = Vec::new();
             reader.read_to_end(&mut received).await.unwrap();
             assert_eq!(received, sent);

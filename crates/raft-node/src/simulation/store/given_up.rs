@@ -65,6 +65,32 @@ fn write_that_was_unread_during_a_freeze_is_dropped() {
 }
 
 #[test]
+fn write_is_dropped_although_the_end_of_its_connection_is_held_back_by_a_full_buffer() {
+    for write in writes() {
+        run_quietly(async move |cluster| {
+            let [_, follower, _] = roles(cluster)?;
+            let pipeline = format!("{write}{}", format!("SET z {}\n", "z".repeat(2_000)).repeat(20));
+            let mut parts = pipeline.as_bytes().chunks(4_096);
+            let mut client = send(cluster, follower, "").await;
+            client.write_all(parts.next()?).await.unwrap();
+            freeze().await;
+            for part in parts {
+                sleep(Duration::from_millis(10)).await;
+                client.write_all(part).await.unwrap();
+            }
+            close(client).await;
+            sleep(Duration::from_secs(1)).await;
+            assert_eq!(
+                close(send(cluster, follower, "EXISTS x z\n").await).await,
+                ":0",
+                "{write}"
+            );
+            Some(())
+        });
+    }
+}
+
+#[test]
 fn client_that_stays_through_a_freeze_can_close_after_its_next_write() {
     run_quietly(async move |cluster| {
         let mut client = send(cluster, NodeId(1), "ONCE 1 INCR x\n").await;

@@ -81,11 +81,6 @@ impl Client {
     }
 }
 
-/// Scripts that only read are answered in any case.
-fn is_abandoned((client, outcome): &(Client, Outcome)) -> bool {
-    outcome.has_changes && client.presence.has_left()
-}
-
 /// A turn that was asked for. Dropping it ends it, unless a transaction has.
 struct Turn {
     id: TurnId,
@@ -373,7 +368,9 @@ impl Queue {
             }),
             // The transaction has the changes of all these clients, so the others run again.
             Err(error @ RequestError::Abandoned) => {
-                let (gone, again): (Vec<_>, Vec<_>) = ran.into_iter().partition(is_abandoned);
+                let (gone, again): (Vec<_>, Vec<_>) = ran
+                    .into_iter()
+                    .partition(|(client, outcome)| outcome.has_changes && client.presence.has_left());
                 (gone.into_iter()).for_each(|(client, _)| client.fail(error.clone(), 0));
                 self.retry(again, NextAttempt::Retry);
             }
@@ -436,8 +433,10 @@ impl Queue {
                 "ERR a script can write after KEYS, SCAN, DBSIZE or FLUSHDB only when all nodes are updated";
             return Ok(Reply::Error(text.to_owned()));
         }
-        let has_left = || ran.iter().any(is_abandoned);
-        let reply = self.requests.submit_without_retry(transaction, has_left).await?;
+        // Scripts that only read are answered in any case.
+        let writers = ran.iter().filter(|(_, outcome)| outcome.has_changes);
+        let writers: Vec<_> = writers.map(|(client, _)| &*client.presence).collect();
+        let reply = self.requests.submit_without_retry(transaction, &writers).await?;
         self.committed = Some(Instant::now());
         if let (Some(turn), Reply::List(_)) = (&mut self.turn, &reply) {
             turn.has_ended = true;
