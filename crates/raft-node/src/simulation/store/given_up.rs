@@ -5,7 +5,7 @@ use crate::kv::Request;
 use crate::simulation::store::Cluster;
 use crate::simulation::store::lifetimes::run_quietly;
 use crate::simulation::store::uneven_clocks::roles;
-use raft::NodeId;
+use raft::{Micros, NodeId};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 use tokio::time::{Instant, advance, sleep};
@@ -41,16 +41,30 @@ async fn close(mut client: DuplexStream) -> String {
     replies.lines().last().unwrap().to_owned()
 }
 
-/// No task runs meanwhile, on any node. The leader stays if that is shorter than the longest election timeout.
+/// Returns a follower that keeps its leader through a [`freeze`]. A change of leader would be a delay of its own.
+async fn patient_follower(cluster: &Cluster) -> Option<NodeId> {
+    let [_, follower, _] = roles(cluster)?;
+    for id in cluster.ids() {
+        let reconfigured = cluster.node(id)?.reconfigure(move |config| {
+            config.election_timeout_min = Micros::from_millis(if id == follower { 150 } else { 3_000 });
+            config.election_timeout_max = Micros::from_millis(600_000);
+        });
+        reconfigured.await.ok()?;
+    }
+    sleep(Duration::from_secs(1)).await;
+    Some(follower)
+}
+
+/// No task runs meanwhile, on any node.
 async fn freeze() {
     advance(Duration::from_millis(160)).await;
 }
 
 #[test]
 fn write_that_was_unread_during_a_freeze_is_dropped() {
-    for (write, role) in writes().into_iter().flat_map(|write| [(write, 0), (write, 1)]) {
+    for write in writes() {
         run_quietly(async move |cluster| {
-            let node = roles(cluster)?[role];
+            let node = patient_follower(cluster).await?;
             let mut client = send(cluster, node, "").await;
             sleep(Duration::from_secs(1)).await;
             client.write_all(write.as_bytes()).await.unwrap();
@@ -68,7 +82,7 @@ fn write_that_was_unread_during_a_freeze_is_dropped() {
 fn write_is_dropped_although_the_end_of_its_connection_is_held_back_by_a_full_buffer() {
     for write in writes() {
         run_quietly(async move |cluster| {
-            let [_, follower, _] = roles(cluster)?;
+            let follower = patient_follower(cluster).await?;
             let pipeline = format!("{write}{}", format!("SET z {}\n", "z".repeat(2_000)).repeat(20));
             let mut parts = pipeline.as_bytes().chunks(4_096);
             let mut client = send(cluster, follower, "").await;
@@ -93,7 +107,7 @@ fn write_is_dropped_although_the_end_of_its_connection_is_held_back_by_a_full_bu
 #[test]
 fn client_that_stays_through_a_freeze_can_close_after_its_next_write() {
     run_quietly(async move |cluster| {
-        let mut client = send(cluster, NodeId(1), "ONCE 1 INCR x\n").await;
+        let mut client = send(cluster, patient_follower(cluster).await?, "INCR x\n").await;
         freeze().await;
         let mut reply = [0; 4];
         client.read_exact(&mut reply).await.unwrap();
@@ -157,7 +171,7 @@ fn write_is_dropped_behind_one_that_the_next_leader_has_committed() {
 #[test]
 fn write_is_dropped_behind_seconds_of_reads_that_were_unread_during_a_freeze() {
     run_quietly(async move |cluster| {
-        let [_, follower, _] = roles(cluster)?;
+        let follower = patient_follower(cluster).await?;
         cluster.network.state().extra_delay_ms = 10;
         let client = send(cluster, follower, &("GET y\nPING\n".repeat(200) + "INCR x\n")).await;
         freeze().await;
