@@ -253,7 +253,7 @@ impl<M: StateMachine> Node<M> {
             }
             // The server tells its client that the command has had no effect.
             Err((request, RequestError::Stopped)) if wanted_at.is_some() => {
-                request.fail(RequestError::Stopping)
+                request.fail(RequestError::Stopping);
             }
             Err((request, error)) => request.fail(error),
         }

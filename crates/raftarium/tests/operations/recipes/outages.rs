@@ -198,7 +198,7 @@ impl Outage {
             Some(length) => thread::sleep(length),
             // The node must still be retrying the writer's value when the cut heals.
             None if self.fault == Fault::Cut => {
-                wait_for_progress(&mut clients[..1], "the writer to carry on")
+                wait_for_progress(&mut clients[..1], "the writer to carry on");
             }
             None => wait_for_progress(&mut clients, "the clients to carry on"),
         }
