@@ -7,7 +7,7 @@ use crate::features::challenges::{task, texts::TASK};
 use crate::features::command_button::CommandButton;
 use crate::features::given::texts::LOGS;
 use crate::features::inspector::content::Inspector;
-use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, title};
+use crate::features::inspector::view::{InspectorPanel, title};
 use crate::features::invariants::view::{
     InvariantsPanel, invariant_status, short_invariant_status, status_icon,
 };
@@ -20,7 +20,6 @@ use crate::features::request::Request;
 use crate::features::settings::state as settings;
 use crate::features::side_panel;
 use crate::features::story::view::Feed;
-use crate::features::tour::state as tour;
 use crate::features::why::texts as why_texts;
 use crate::i18n;
 use crate::ui::icons::Icon;
@@ -92,7 +91,7 @@ impl App {
     pub(super) fn aside(&self, ctx: &Context<Self>) -> Html {
         // The tour uses the whole window, unless the user asks for the legend or the settings.
         let is_hidden =
-            tour::in_chapter(&self.lab) && !matches!(self.layout.tab, Panel::Legend | Panel::Settings);
+            self.lab.is_in_chapter() && !matches!(self.layout.tab, Panel::Legend | Panel::Settings);
         html! {
             if !is_hidden { <aside class="aside">{ self.panel_view(ctx, self.layout.tab) }</aside> }
         }
@@ -109,7 +108,7 @@ impl App {
             Panel::Legend => (true, legend_texts::LEGEND_TITLE),
             Panel::Logs => (self.layout.compact, LOGS),
             _ => (
-                open == Panel::Settings && tour::in_chapter(&self.lab),
+                open == Panel::Settings && self.lab.is_in_chapter(),
                 Command::Settings.label(),
             ),
         };
@@ -193,7 +192,7 @@ impl App {
             false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
         };
         let shows_message_commands = self.shown.facts.message && self.layout.sheet.is_none();
-        let commands = MESSAGE_COMMANDS
+        let commands = Command::FOR_MESSAGE
             .into_iter()
             .filter(|command| shows_message_commands && *command != Command::DelayMessageMore);
         html! {

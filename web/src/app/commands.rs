@@ -2,7 +2,6 @@
 
 use crate::app::{App, Msg};
 use crate::browser::address;
-use crate::features::given::state as given;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::members::state as members;
 use crate::features::menu::state as menu;
@@ -70,7 +69,7 @@ impl App {
             Command::Write => controls.form.focus(),
             Command::EditLogs => return self.panels.logs.edit(lab, runs),
             Command::BackToTable => {
-                given::back_to_table(lab);
+                lab.back_to_table();
                 return Reply::from(Request::Show(Panel::Logs)).and(Request::RunChanged);
             }
             Command::NewSeed => return runs.reseed(lab),

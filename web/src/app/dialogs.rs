@@ -10,6 +10,7 @@ use crate::features::menu::palette::Palette;
 use crate::features::menu::shortcuts::Keys;
 use crate::features::preferences;
 use crate::features::request::Request;
+use crate::features::rules::view as rules;
 use crate::features::scenes::view as scenes;
 use crate::features::search::view::Find;
 use crate::features::settings::state as settings;
@@ -95,10 +96,13 @@ impl App {
             Overlay::Recent => self.runs.autosave.view(page),
             Overlay::LessonErrors(faults) => errors_view(faults, onclose),
             Overlay::Chapters => self.lessons.tour.chapters_view(page),
-            Overlay::Recap => recap(&self.lessons.tour.onpress(), onclose),
+            Overlay::Recap => recap(rules::invitation(), &self.lessons.tour.onpress(), onclose),
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
-            Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),
+            Overlay::Gallery(name) => self
+                .lessons
+                .gallery
+                .dialog(page, name.as_deref(), rules::invitation()),
             Overlay::Trace(trace, labels) => {
                 html! { <TracePage trace={trace.clone()} labels={labels.clone()} {onclose} /> }
             }

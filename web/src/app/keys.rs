@@ -3,7 +3,7 @@
 use crate::app::{App, Msg};
 use crate::browser;
 use crate::features::actions::state as popovers;
-use crate::features::embed::params as embed;
+use crate::features::embed::keys as embed;
 use crate::features::pointer;
 use crate::features::present::state as present;
 use crate::features::request::{Reply, Request};
@@ -135,7 +135,8 @@ impl App {
         let has_panel = self.embed.as_ref().is_some_and(|embedded| embedded.controls);
         let press = tour::key(key, &self.lab).filter(|_| has_panel);
         (press.map(Action::Press))
-            .or_else(|| self.shortcut(key, embed::allows))
+            // The frame keeps the run that the host page chose, with the same event numbers.
+            .or_else(|| self.shortcut(key, Command::is_playback))
             // Keep the host page from scrolling.
             .or_else(|| embed::is_scroll_key(key).then_some(Action::Swallow))
     }

@@ -29,7 +29,7 @@ impl App {
             self.has_writing_switch(),
             self.lab.presentation().section == Section::Gallery,
             self.lab.is_in_lesson(),
-            tour::in_chapter(&self.lab),
+            self.lab.is_in_chapter(),
             self.layout.slides,
             self.is_newcomer(),
             self.has_corner_panel(),
@@ -41,7 +41,7 @@ impl App {
 
     /// A chapter keeps the room in all its steps, so that the nodes stay in place.
     fn has_form_on_stage(&self) -> bool {
-        let writes = tour::in_chapter(&self.lab) || Command::Write.refusal(&self.shown.facts).is_none();
+        let writes = self.lab.is_in_chapter() || Command::Write.refusal(&self.shown.facts).is_none();
         writes
             && tour::has_form(&self.lab)
             && self.is_interactive()
@@ -62,7 +62,7 @@ impl App {
     pub(super) fn has_corner_panel(&self) -> bool {
         let is_alone = self.embed.is_none() && !self.controls.comparison.is_open();
         let hides_panel = self.layout.compact || self.layout.slides || self.is_newcomer();
-        is_alone && !hides_panel && !self.layout.is_printing && !tour::in_chapter(&self.lab)
+        is_alone && !hides_panel && !self.layout.is_printing && !self.lab.is_in_chapter()
     }
 
     /// Returns how far the line about a disabled rule and a link's note reach into a stage whose upper edge is

@@ -9,9 +9,11 @@ use crate::features::request::{Reply, Request};
 use crate::features::rules::state as rules;
 use crate::features::runs::start::shown;
 use crate::features::tour::state::{self as tour, PendingAction};
-use crate::features::tour::view::{Press, fragment_of, section_named};
+use crate::features::tour::view::Press;
 use crate::features::{lessons, opening};
-use crate::i18n;
+use crate::i18n::{self, Language};
+use raft_lab::command::Command;
+use raft_lab::modes::presentation::Section;
 use raft_lessons::LessonLink;
 
 impl App {
@@ -154,4 +156,29 @@ fn resolve_fragment() -> String {
         address::without_history_entry(|| address::set_fragment(fragment_of(section)));
     }
     address::fragment()
+}
+
+/// Finds the section whose tab has this name in either language, such as `lab` or `Break%20Raft`.
+fn section_named(fragment: &str) -> Option<Section> {
+    let name = fragment.replace("%20", " ").replace('-', " ");
+    [Section::Lab, Section::Tour, Section::Challenge, Section::Gallery]
+        .into_iter()
+        .find(|section| {
+            [Language::English, Language::German].into_iter().any(|language| {
+                Command::for_section(*section)
+                    .label()
+                    .of(language)
+                    .eq_ignore_ascii_case(&name)
+            })
+        })
+}
+
+/// Returns the fragment of a section's address. The lab has none.
+const fn fragment_of(section: Section) -> Option<&'static str> {
+    match section {
+        Section::Lab => None,
+        Section::Tour => Some("tour"),
+        Section::Challenge => Some("challenges"),
+        Section::Gallery => Some("gallery"),
+    }
 }

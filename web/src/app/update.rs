@@ -4,7 +4,7 @@ use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
-use crate::features::layout::{Overlay, is_compact};
+use crate::features::layout::{Overlay, Panel, is_compact};
 use crate::features::live::state as live;
 use crate::features::members::state as members;
 use crate::features::request::{Reply, Request};
@@ -13,11 +13,12 @@ use crate::features::timeline::state as timeline;
 use crate::features::tour::view::Press;
 use crate::features::tour::{lesson as user_lesson, state as tour};
 use crate::features::why::state as why;
-use crate::features::{opening, pointer, preferences, side_panel};
+use crate::features::{opening, preferences, side_panel};
 use crate::i18n::Language;
 use crate::stage::Stage;
 use raft_lab::command::search::Choice;
 use raft_lab::modes::focus::Focus;
+use raft_lab::modes::presentation::Section;
 
 impl App {
     pub(super) fn handle(&mut self, msg: Msg) -> Reply {
@@ -83,7 +84,7 @@ impl App {
             Msg::Settings(msg) => settings::update(msg, lab, runs),
             Msg::Strip(msg) => panels.strip.update(msg, lab, runs),
             Msg::Tour(msg) => lessons.tour.update(msg, lab, runs, layout.overlay.is_some()),
-            Msg::Why(msg) => panels.why.update(msg, lab, &mut panels.diagram, layout),
+            Msg::Why(msg) => panels.why.update(msg, lab),
             Msg::Preferences(msg) => {
                 self.preferences.update(msg);
                 Reply::RENDER
@@ -147,10 +148,7 @@ impl App {
                 return Reply::from(Request::CloseOverlay).and(match choice {
                     Choice::Command(command) => Request::Command(command),
                     Choice::Select(selection) => Request::Select(Some(selection)),
-                    Choice::Lesson(address) => {
-                        browser::address::set_fragment(Some(&address));
-                        Request::FollowAddress
-                    }
+                    Choice::Lesson(address) => Request::GoTo(address),
                     Choice::Word(word) => {
                         layout.overlay = None;
                         return self.press(Press::Glossary(Some(word)));
@@ -162,7 +160,7 @@ impl App {
                 return Request::RunChanged.into();
             }
             Request::Partition(group) => {
-                lab.partition(&group, pointer::wall_around(&self.stage, &group));
+                lab.partition(&group, self.stage.layout().wall_line_around(&group));
                 return Reply::from(Request::CloseOverlay).and(Request::RunChanged);
             }
             Request::RunChanged => {
@@ -178,6 +176,11 @@ impl App {
                 self.panels.rules.note_sentence(event, lab);
             }
             Request::Select(selection) => side_panel::select(selection, lab, layout),
+            Request::Inspect(selection) => {
+                return Reply::from(Request::ShowAll)
+                    .and(Request::Select(Some(selection)))
+                    .and(Request::Show(Panel::Inspector));
+            }
             Request::NodeMenu(node) => self.controls.popovers.open_menu(node),
             Request::Ask(question) => return self.handle_user(Msg::Why(why::Msg::Ask(question))),
             Request::Write(node) => {
@@ -201,6 +204,18 @@ impl App {
                 gallery::forget_card(lab, layout.overlay.as_ref());
                 self.panels.rules.note_opened_run(lab, layout);
             }
+            Request::OpenSection(section) => {
+                return self.press(match section {
+                    Section::Lab => Press::Lab,
+                    Section::Tour => Press::Tour,
+                    Section::Challenge => Press::Challenges,
+                    Section::Gallery => Press::Gallery,
+                });
+            }
+            Request::GoTo(address) => {
+                browser::address::set_fragment(Some(&address));
+                self.follow_address();
+            }
             Request::StartAtAddress => self.start_at_address(),
             Request::FollowAddress => self.follow_address(),
             Request::Confirm(text) => self.sharing.export.confirm(text, lab),
@@ -208,6 +223,9 @@ impl App {
             Request::Language(language) => self.set_language(language),
             Request::Dismiss => self.dismiss(),
             Request::Paint => self.paint(false),
+            Request::PaintDiagram if layout.shows(Panel::Spacetime) => self.panels.diagram.paint(lab),
+            Request::PaintDiagram => {}
+            Request::ScrollDiagram(event) => self.panels.diagram.scroll_to(event, lab),
             Request::Refresh => return Reply::render_if(self.refresh()),
         }
         Reply::NOTHING

@@ -75,14 +75,14 @@ impl App {
         html! {
             <div class="app" {onclick} key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
                  data-size={self.lab.cluster().nodes().to_string()} data-has={self.contents()}
-                 data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={tour::in_chapter(&self.lab).then_some("true")}
+                 data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
-                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={tour::in_exercise(&self.lab).then_some("true")} data-slides={self.layout.slides.then_some("true")}>
+                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.lab.is_in_exercise().then_some("true")} data-slides={self.layout.slides.then_some("true")}>
                 if !self.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.layout.compact} menu={self.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
                         section={Some(self.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
-                        hides_share={page.newcomer && opening::is_before_first_fault(&self.shown.invitations)} onpress={self.lessons.tour.onpress()}
+                        hides_share={page.newcomer && opening::is_before_first_fault(&self.shown.invitations)} onsection={page.on(Request::OpenSection)}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
@@ -101,7 +101,7 @@ impl App {
                         { self.phone_button_row(ctx) }
                     </div>
                 }
-                if !tour::in_chapter(&self.lab) && !self.layout.slides { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
+                if !self.lab.is_in_chapter() && !self.layout.slides { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
                            facts={self.shown.facts} {oncommand} onseek={time.reform(timeline::Msg::Seek)}
                            onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
                            onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}
@@ -119,7 +119,7 @@ impl App {
         self.layout.compact
             && !self.layout.slides
             && !self.is_newcomer()
-            && (!tour::in_chapter(&self.lab) || tour::in_exercise(&self.lab))
+            && (!self.lab.is_in_chapter() || self.lab.is_in_exercise())
     }
 
     fn stage_view(&self, ctx: &Context<Self>) -> Html {
@@ -282,7 +282,7 @@ impl App {
         let controls = embedded.controls;
         let lesson = self.lesson_view(ctx).filter(|_| controls);
         let hands_on = controls && embed_lesson::is_hands_on(&self.lab);
-        let has_bar = controls && !tour::in_chapter(&self.lab);
+        let has_bar = controls && !self.lab.is_in_chapter();
         html! {
             <div class="app embed" data-embed={if controls { "controls" } else { "stage" }} data-has={self.contents()}
                  data-playing={if self.lab.playing() { "true" } else { "false" }}

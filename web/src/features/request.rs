@@ -5,6 +5,7 @@ use crate::i18n::Language;
 use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
+use raft_lab::modes::presentation::Section;
 use raft_lab::story::why::Question;
 use raft_lab::strip::Strip;
 use raft_lessons::LessonLink;
@@ -31,6 +32,8 @@ pub enum Request {
     /// Go to the moment just after this event.
     SeekEvent(EventId),
     Select(Option<Selection>),
+    /// Select an element, and show its details in the inspector.
+    Inspect(Selection),
     /// Open the menu of this node.
     NodeMenu(NodeId),
     /// Answer a "Why?" question.
@@ -53,6 +56,10 @@ pub enum Request {
     OpenIncident(Vec<u8>),
     /// A recording has replaced the run.
     Loaded,
+    /// Open a section, as its button in the header does.
+    OpenSection(Section),
+    /// Go to this address, given without the `#`.
+    GoTo(String),
     /// Open the address with which the page was loaded.
     StartAtAddress,
     /// Open the address, which has changed.
@@ -66,6 +73,10 @@ pub enum Request {
     Dismiss,
     /// Paint the stage now.
     Paint,
+    /// Paint the space-time diagram now, if it is shown.
+    PaintDiagram,
+    /// Scroll the space-time diagram to this event.
+    ScrollDiagram(EventId),
     /// Render the page if the data of a panel has changed.
     Refresh,
 }
@@ -99,7 +110,7 @@ impl Reply {
 impl From<Request> for Reply {
     fn from(request: Request) -> Self {
         Self {
-            render: !matches!(request, Request::Paint | Request::Refresh),
+            render: !matches!(request, Request::Paint | Request::PaintDiagram | Request::Refresh),
             requests: vec![request],
         }
     }

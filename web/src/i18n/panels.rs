@@ -155,3 +155,8 @@ pub const PARTITION_APPLY: Text = Text::new("Split the network", "Netz trennen")
 pub fn side_label(name: Letter) -> String {
     say!("{name} on this side", "{name} auf dieser Seite")
 }
+
+/// The label of a button that asks "Why?", for screen readers.
+pub fn why_label(name: &str, state: &str) -> String {
+    say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
+}

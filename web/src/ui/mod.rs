@@ -8,4 +8,5 @@ pub mod geometry;
 pub mod icons;
 pub mod keys;
 pub mod swipe;
+pub mod why_button;
 pub mod widgets;

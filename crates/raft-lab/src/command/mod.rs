@@ -24,6 +24,7 @@ use crate::conditions::presets::Preset;
 use crate::conditions::rule::Rule;
 use crate::i18n::{self, Text};
 pub use crate::modes::allowed::Allowed;
+use crate::modes::presentation::Section;
 use crate::narration::notices::Offer;
 use crate::scenes::Scene;
 use raft_sim::{Direction, JumpTo};
@@ -203,6 +204,41 @@ impl Group {
 }
 
 impl Command {
+    /// Commands for a message in flight.
+    pub const FOR_MESSAGE: [Self; 5] = [
+        Self::DeliverMessage,
+        Self::DropMessage,
+        Self::DelayMessage,
+        Self::DelayMessageMore,
+        Self::DuplicateMessage,
+    ];
+
+    /// Returns the command that opens a section. Its label is the section's name.
+    pub const fn for_section(section: Section) -> Self {
+        match section {
+            Section::Lab => Self::Lab,
+            Section::Tour => Self::Tour,
+            Section::Challenge => Self::Challenges,
+            Section::Gallery => Self::Gallery,
+        }
+    }
+
+    /// Returns `true` if the command only plays or pauses the run, changes its speed, or jumps to another time.
+    pub const fn is_playback(self) -> bool {
+        matches!(
+            self,
+            Self::Play
+                | Self::Step
+                | Self::StepBack
+                | Self::Start
+                | Self::Live
+                | Self::GoLive
+                | Self::Jump(..)
+                | Self::Slower
+                | Self::Faster
+        )
+    }
+
     pub fn entry(self) -> &'static Entry {
         // Every command is in the table, so the fallback is never used.
         TABLE
@@ -303,6 +339,18 @@ pub fn key_name(key: &str) -> String {
 mod tests {
     use super::*;
     use raft_sim::Running;
+
+    #[test]
+    fn playback_commands_concern_only_time() {
+        for entry in TABLE.iter().filter(|entry| entry.group != Group::Time) {
+            assert!(!entry.command.is_playback(), "{}", entry.name);
+        }
+        assert!(Command::Play.is_playback() && Command::Step.is_playback());
+        assert!(
+            !Command::ZoomIn.is_playback(),
+            "in a frame, the wheel scrolls the host page"
+        );
+    }
 
     #[test]
     fn command_names_are_unique() {

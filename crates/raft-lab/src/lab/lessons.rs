@@ -10,6 +10,7 @@ use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
 use crate::modes::chapter::{OpenChapter, Source};
 use crate::modes::focus::Focus;
+use crate::modes::presentation::Panel;
 use crate::modes::{Button, OpenLesson, hand_over};
 use crate::texts;
 use raft_lessons::{Challenge, Chapter, Progress, Verdict};
@@ -41,6 +42,26 @@ impl Lab {
     /// Returns `true` if a chapter, a challenge or a card is open.
     pub const fn is_in_lesson(&self) -> bool {
         self.history().is_in_lesson()
+    }
+
+    /// Returns `true` if the open lesson goes step by step, as a chapter does. The page then hides most of its other parts.
+    pub fn is_in_chapter(&self) -> bool {
+        self.presentation().panel == Panel::Steps
+    }
+
+    /// Returns `true` if a chapter waits for the user to do an exercise.
+    pub fn is_in_exercise(&self) -> bool {
+        (self.modes().chapter()).is_some_and(|open| open.guide().progress() == Progress::Tries)
+    }
+
+    /// Returns `true` during a step that is not an exercise. Its script needs the nodes as they are.
+    pub fn is_narrated(&self) -> bool {
+        self.is_in_chapter() && !self.is_in_exercise()
+    }
+
+    /// Returns to the table of logs from which the run has started.
+    pub fn back_to_table(&mut self) {
+        self.change(|parts, modes| modes.given.back_to_table(parts));
     }
 
     /// Opens a chapter at the step with the index `stop`. `number` is its index in the tour.

@@ -110,6 +110,24 @@ pub fn is_draft(history: &History) -> bool {
 /// The end of an address that opens the answer to how its table could arise.
 pub const HISTORY_SUFFIX: &str = "&history";
 
+/// Returns the fragment `logs/TABLE` of an address.
+pub fn fragment(table: &Table) -> String {
+    let mut fragment = "logs/".to_owned();
+    for byte in table.address().bytes() {
+        if byte.is_ascii_alphanumeric() || b",/:-".contains(&byte) {
+            fragment.push(byte.into());
+        } else {
+            fragment += &format!("%{byte:02x}");
+        }
+    }
+    fragment
+}
+
+/// Returns the fragment that opens the answer to how this table could arise.
+pub fn history_fragment(table: &Table) -> String {
+    fragment(table) + HISTORY_SUFFIX
+}
+
 /// Reads the fragment `logs/TABLE` of an address. Returns `None` for any other fragment.
 pub fn from_fragment(fragment: &str) -> Option<Result<Table, TableError>> {
     let fragment = fragment.strip_suffix(HISTORY_SUFFIX).unwrap_or(fragment);

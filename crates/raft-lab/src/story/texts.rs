@@ -114,6 +114,16 @@ pub(super) fn too_slow(transit: Micros, timeout: Micros) -> String {
         "Eine Nachricht braucht {transit}, also läuft ein Wahl-Timer ({timeout}) ab, bevor eine Antwort kommt: Kein Leader kann sich halten"
     )
 }
+/// A reason, followed by the section of the paper: "known to be on 3 of 5 disks (Raft paper, §5.4.2)".
+pub fn cited_reason(why: Option<&str>, section: Option<&str>) -> String {
+    match (why.filter(|why| !why.is_empty()), section.map(citation)) {
+        (Some(why), Some(section)) => format!("{why} ({section})"),
+        (Some(why), None) => why.to_owned(),
+        (None, Some(section)) => section,
+        (None, None) => String::new(),
+    }
+}
+
 /// A section with the name of its source. Sections of the dissertation already have it.
 pub fn citation(section: &str) -> String {
     let reference = raft_sim::story::section(section, language());

@@ -111,6 +111,41 @@ fn features_of_web_have_no_import_cycle() {
     );
 }
 
+#[test]
+fn features_of_web_do_not_stand_on_each_other() {
+    const CHAIN_MAX: usize = 6;
+    /// These are no features: they serve all of them.
+    const SHARED: [&str; 5] = ["request", "page", "layout", "command_button", "side_panel"];
+    let all = sources("web/src/features");
+    let pairs = all.iter().flat_map(feature_imports);
+    let pairs = pairs.filter(|(feature, imported)| feature != imported && !SHARED.contains(imported));
+    let chain = longest_chain(&pairs.collect(), &[]);
+    assert!(
+        (2..=CHAIN_MAX).contains(&chain.len()),
+        "these features import each other in a row: {chain:?}: send the shell a `Request`, ask `Lab`, or share a widget from `ui`"
+    );
+}
+
+/// Returns the longest chain of imports that begins with `start`, and has no feature twice.
+fn longest_chain<'a>(pairs: &BTreeSet<(&'a str, &'a str)>, start: &[&'a str]) -> Vec<&'a str> {
+    let next = pairs.iter().filter_map(|(feature, imported)| match start.last() {
+        None => Some(*feature),
+        Some(last) => Some(*imported).filter(|_| last == feature && !start.contains(imported)),
+    });
+    let longer = next.map(|next| longest_chain(pairs, &[start, &[next]].concat()));
+    longer.max_by_key(Vec::len).unwrap_or_else(|| start.to_vec())
+}
+
+#[test]
+fn longest_chain_of_imports_is_found() {
+    let pairs = [("a", "d"), ("b", "a"), ("b", "c"), ("c", "a"), ("d", "c")];
+    assert_eq!(
+        longest_chain(&pairs[..4].iter().copied().collect(), &[]),
+        ["b", "c", "a", "d"]
+    );
+    assert_eq!(longest_chain(&pairs.into(), &[]).len(), 4);
+}
+
 /// Returns the imports from which a chain of imports leads back to the importing feature.
 fn imports_in_cycles<'a>(pairs: &BTreeSet<(&'a str, &'a str)>) -> Vec<(&'a str, &'a str)> {
     let is_cyclic = |&(feature, imported): &(&'a str, &'a str)| {

@@ -3,7 +3,6 @@
 use crate::features::actions::form::FormArea;
 use crate::features::actions::place::Surroundings;
 use crate::features::page::Page;
-use crate::features::pointer::is_narrated;
 use crate::stage::Stage;
 use crate::stage::layout::Position;
 use crate::ui::geometry::{Point, Rect};
@@ -14,7 +13,7 @@ const CROWN_SIZE: (f64, f64) = (16.0, 14.0);
 
 /// Area for the command form; `None` if it is hidden or does not fit.
 pub(super) fn form_area(page: &Page, stage: &Stage) -> Option<FormArea> {
-    if is_narrated(page.lab) || Command::Write.refusal(&page.facts).is_some() {
+    if page.lab.is_narrated() || Command::Write.refusal(&page.facts).is_some() {
         return None;
     }
     let layout = stage.layout();

@@ -6,7 +6,6 @@ use crate::features::actions::state::Msg;
 use crate::features::actions::texts;
 use crate::features::command_button::CommandButton;
 use crate::features::page::Page;
-use crate::features::tour::state as tour;
 use crate::i18n;
 use raft_lab::Selection;
 use raft_lab::command::{Command, Facts};
@@ -44,7 +43,7 @@ pub(super) fn view(
     send: &Callback<Msg>,
 ) -> Html {
     let facts = Facts::of(page.lab, Some(node));
-    let in_tour = tour::in_chapter(page.lab);
+    let in_tour = page.lab.is_in_chapter();
     let is_move = |command: &Command| page.lab.modes().challenge().is_some() && command.available(&facts);
     let commands = COMMANDS
         .into_iter()

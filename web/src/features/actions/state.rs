@@ -3,7 +3,6 @@
 use crate::browser::{self, set_timeout, window};
 use crate::features::actions::menu;
 use crate::features::layout::{Layout, Overlay, Panel};
-use crate::features::pointer::details;
 use crate::features::request::{Reply, Request};
 use crate::stage::Stage;
 use crate::ui::widgets::focus;
@@ -122,7 +121,7 @@ impl Popovers {
             }
             Msg::Close if inspector_open => return Request::Select(None).into(),
             Msg::Close => lab.select(None),
-            Msg::Details(of) => return details(of),
+            Msg::Details(of) => return Request::Inspect(of).into(),
             Msg::Write(node) => return Request::Write(Some(node)).into(),
             Msg::Hold(true) => {
                 self.hold(lab.playing().then_some(run));

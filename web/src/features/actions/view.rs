@@ -11,10 +11,8 @@ use crate::features::actions::sides::{NodeCircle, Sides};
 use crate::features::actions::state::{Msg, Popovers};
 use crate::features::actions::{menu, texts};
 use crate::features::command_button::CommandButton;
-use crate::features::inspector::view::MESSAGE_COMMANDS;
 use crate::features::layout::Panel;
 use crate::features::page::Page;
-use crate::features::pointer::is_narrated;
 use crate::stage::Stage;
 use crate::stage::pointer;
 use crate::ui::geometry::{Point, Rect};
@@ -33,7 +31,7 @@ impl Popovers {
         if self.resume_after_choosing.is_some() {
             return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_area(page, stage)} /></> };
         }
-        let can_act = !is_narrated(page.lab);
+        let can_act = !page.lab.is_narrated();
         let cut = page.lab.cluster().links().filter(|link| link.cut);
         let can_cut = can_act && page.facts.allowed.refusal(&[Kind::Cut]).is_none();
         html! {
@@ -73,7 +71,7 @@ impl Popovers {
 
     fn message_card(&self, page: &Page, stage: &Stage, message: MessageId) -> Html {
         let name = pointer::name_of(message);
-        let commands = MESSAGE_COMMANDS.into_iter();
+        let commands = Command::FOR_MESSAGE.into_iter();
         let commands = commands.filter(|command| *command != Command::DelayMessageMore);
         let around = Surroundings {
             target: Rect::default(),

@@ -65,7 +65,7 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
                 }
                 { button("course-again", tour_texts::AGAIN, "quiet-button", Press::TryAgain, onpress) }
                 if !page.embedded {
-                    { button("course-challenges", tour_texts::CHALLENGES, "quiet-button", Press::Challenges, onpress) }
+                    { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Challenges, onpress) }
                     { button("course-take-over", tour_texts::TAKE_OVER, "quiet-button", Press::TakeOver, onpress) }
                 }
             </div>

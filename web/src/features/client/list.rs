@@ -1,8 +1,8 @@
 //! List of the client's commands and their progress, newest first.
 
 use crate::features::client::content::Submission;
-use crate::features::why::view::ask;
 use crate::i18n;
+use crate::ui::why_button::ask;
 use raft_lab::story::why::Question;
 use yew::prelude::*;
 

@@ -33,7 +33,7 @@ pub fn has_ended(lab: &Lab) -> bool {
 
 /// Returns `true` if readers may change the cluster: in an exercise or a challenge.
 pub fn is_hands_on(lab: &Lab) -> bool {
-    tour::in_exercise(lab) || lab.modes().challenge().is_some()
+    lab.is_in_exercise() || lab.modes().challenge().is_some()
 }
 
 /// Returns `true` if the open exercise or challenge may need a command from the client.
@@ -45,7 +45,7 @@ pub fn needs_client(lab: &Lab) -> bool {
             .exercise
             .iter()
             .flat_map(|exercise| &exercise.shown);
-        return tour::in_exercise(lab) && solution.any(|action| matches!(action, LessonAction::Submit(..)));
+        return lab.is_in_exercise() && solution.any(|action| matches!(action, LessonAction::Submit(..)));
     }
     lab.modes()
         .challenge()

@@ -113,11 +113,11 @@ impl Gallery {
         yew::platform::spawn_local(async move { send.emit(Msg::Fetched(gallery::cards().await)) });
     }
 
-    /// Dialog with one card, or with all cards.
-    pub fn dialog(&self, page: &Page, name: Option<&str>) -> Html {
+    /// Dialog with one card, or with all cards below an invitation.
+    pub fn dialog(&self, page: &Page, name: Option<&str>, invitation: Html) -> Html {
         let (onpress, onclose) = (self.send.reform(Msg::Press), page.onclose());
         let Some(card) = name.and_then(|name| self.card(name)) else {
-            return html! { <view::Gallery cache={self.cache.clone()} {onpress} {onclose} /> };
+            return html! { <view::Gallery cache={self.cache.clone()} {invitation} {onpress} {onclose} /> };
         };
         let onopen = self
             .send

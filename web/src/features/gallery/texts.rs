@@ -3,8 +3,6 @@
 use crate::i18n::Text;
 use raft_lab::say;
 
-pub const GALLERY: Text = Text::new("Break Raft", "Raft knacken");
-pub const GALLERY_TITLE: Text = GALLERY;
 pub const GALLERY_HELP: Text = Text::new(
     "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. Easy cards come first.",
     "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel. Die leichten Karten stehen vorn.",

@@ -5,12 +5,12 @@ use crate::features::gallery::made::{made, use_pictures};
 use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
-use crate::features::rules::view as rules;
 use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n::{self, Text};
 use crate::ui::cards_page::CardsPage;
 use crate::ui::dialogs::Dialog;
 use raft_lab::Lab;
+use raft_lab::command::Command;
 use raft_lab::format::with_capital;
 use raft_lab::modes::card::{Card, DisabledRule};
 use raft_sim::goal::Goal;
@@ -46,6 +46,8 @@ pub enum GalleryAction {
 #[derive(Properties, PartialEq)]
 pub struct GalleryProps {
     pub cache: GalleryCache,
+    /// A link above the cards.
+    pub invitation: Html,
     pub onpress: Callback<GalleryAction>,
     pub onclose: Callback<()>,
 }
@@ -76,9 +78,9 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     };
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
-        <CardsPage name="gallery" title={words::GALLERY_TITLE.now()} says={words::GALLERY_HELP.now()} onopen={Callback::noop()}
+        <CardsPage name="gallery" title={Command::Gallery.label().now()} says={words::GALLERY_HELP.now()} onopen={Callback::noop()}
                    onclose={props.onclose.clone()}>
-            { rules::invitation() }
+            { props.invitation.clone() }
             { body }
         </CardsPage>
     }

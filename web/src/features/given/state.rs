@@ -10,7 +10,7 @@ use crate::ui::widgets::focus;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::decoded;
-use raft_lab::modes::given::{self, Given, HISTORY_SUFFIX, Question};
+use raft_lab::modes::given::{self, Given, HISTORY_SUFFIX, Question, fragment};
 use raft_lab::modes::proof::Proof;
 use raft_lab::parts::Parts;
 use raft_sim::given::{FIGURE_7, Reading, Table, TableError};
@@ -81,7 +81,7 @@ impl Editor {
             Msg::AskHistory => return self.ask_history(lab),
             Msg::Prove(proof) => lab.prove(proof),
             Msg::Run => {
-                back_to_table(lab);
+                lab.back_to_table();
                 lab.play(true);
             }
             Msg::Command(command) => return Request::Command(command).into(),
@@ -109,7 +109,7 @@ impl Editor {
         let Some((strip, table)) = strip.zip(given::origin(lab.history())) else {
             return Reply::NOTHING;
         };
-        address::set_fragment(Some(&(fragment(table) + HISTORY_SUFFIX)));
+        address::set_fragment(Some(&given::history_fragment(table)));
         self.shows_history = true;
         lab.play(false);
         let ignores_rules = lab.modes().given.answers_ignore_deviations(lab.history());
@@ -122,7 +122,7 @@ impl Editor {
         let asked = fragment.strip_suffix(HISTORY_SUFFIX);
         // Back from the answer must not take the user's rules or run away.
         let is_back = std::mem::take(&mut self.shows_history)
-            && given::origin(lab.history()).is_some_and(|table| self::fragment(table) == fragment);
+            && given::origin(lab.history()).is_some_and(|table| given::fragment(table) == fragment);
         if is_back {
             return Reply::RENDER;
         }
@@ -240,19 +240,9 @@ impl Editor {
     }
 }
 
-/// Goes to the address of the answer to how this table could arise.
-pub fn go_to_history(table: &Table) -> Request {
-    address::set_fragment(Some(&(fragment(table) + HISTORY_SUFFIX)));
-    Request::FollowAddress
-}
-
 /// Lets a click that stops a node change the table. Only a page with an editor may do that.
 pub fn allow_edits(lab: &mut Lab) {
     lab.change(|_, modes| modes.given.allow_edits());
-}
-
-pub fn back_to_table(lab: &mut Lab) {
-    lab.change(|parts, modes| modes.given.back_to_table(parts));
 }
 
 /// Returns from given logs to the latest other run.
@@ -291,16 +281,4 @@ fn write_field(text: &str, caret: u32) {
 
 fn reveal() -> Reply {
     Reply::from(Request::ShowAll).and(Request::Show(Panel::Logs))
-}
-
-fn fragment(table: &Table) -> String {
-    let mut fragment = "logs/".to_owned();
-    for byte in table.address().bytes() {
-        if byte.is_ascii_alphanumeric() || b",/:-".contains(&byte) {
-            fragment.push(byte.into());
-        } else {
-            fragment += &format!("%{byte:02x}");
-        }
-    }
-    fragment
 }

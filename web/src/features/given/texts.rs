@@ -18,7 +18,6 @@ pub(super) const EXAMPLES: [(Text, &str); 3] = [
 ];
 pub(super) const WHO_CAN_WIN: Text = Text::new("Who can win?", "Wer kann gewinnen?");
 pub(super) const WHICH_ARE_SAFE: Text = Text::new("Which entries are safe?", "Welche Einträge sind sicher?");
-pub const HOW_COULD_THEY_ARISE: Text = Text::new("How could these logs arise?", "Wie entstehen diese Logs?");
 pub(super) const RUN_FROM_HERE: Text = Text::new("Run from here", "Ab hier abspielen");
 const BREAKS_NO_RULE: Text = Text::new("No rule of logs is broken.", "Keine Log-Regel ist verletzt.");
 

@@ -2,7 +2,7 @@
 
 use crate::features::given::state::{Editor, Msg, Problem};
 use crate::features::given::texts;
-use crate::i18n::Text;
+use crate::i18n::{HOW_COULD_THEY_ARISE, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::modes::given::texts::{IGNORES_YOUR_RULES, verdict, votes};
@@ -73,7 +73,7 @@ impl Editor {
                     <div role="group" aria-label={texts::EXAMPLES_NAME.now()}>{ for examples }</div>
                     { button("who-can-win", "button", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
                     { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
-                    { button("logs-history", "button", texts::HOW_COULD_THEY_ARISE, Msg::AskHistory) }
+                    { button("logs-history", "button", HOW_COULD_THEY_ARISE, Msg::AskHistory) }
                     { main }
                 </div>
                 <div class="logs-votes">{ for elections }</div>

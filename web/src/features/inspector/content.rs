@@ -9,7 +9,7 @@ pub mod settings;
 pub use crate::features::inspector::content::entry::{Copy, EntryCard};
 pub use crate::features::inspector::content::link::LinkCard;
 pub use crate::features::inspector::content::message::{Cause, Consequence, MessageCard};
-pub use crate::features::inspector::content::node::{Group, NodeCard, Peer, role};
+pub use crate::features::inspector::content::node::{Group, NodeCard, Peer};
 pub use crate::features::inspector::content::settings::NodeSettings;
 
 use crate::features::client::content::{Submission, describe_submissions};

@@ -9,7 +9,6 @@ mod settings;
 pub use crate::features::inspector::view::link::{
     LinkInspector, LinkSettingsForm, LinkSettingsProps, millis,
 };
-pub use crate::features::inspector::view::message::MESSAGE_COMMANDS;
 pub use crate::features::inspector::view::node::node_commands;
 pub use crate::features::inspector::view::settings::{
     DiskSettingsForm, NodeSettingsForm, TimingSettingsForm,
@@ -18,8 +17,8 @@ pub use crate::features::inspector::view::settings::{
 use crate::features::client::list::ClientList;
 use crate::features::inspector::content::{Inspector, Row};
 use crate::features::inspector::texts;
-use crate::features::why::view::ask;
 use crate::i18n;
+use crate::ui::why_button::ask;
 use raft_lab::command::{Command, Facts};
 use raft_lab::story::why::Question;
 use raft_sim::{Action, EventId, node_name};

@@ -32,9 +32,3 @@ pub fn members_chosen(voters: usize, learners: usize) -> String {
         "Stimmberechtigt: {voters}, Mehrheit: {majority}, Lernende: {learners}."
     )
 }
-
-// ---- a node's inspector -----------------------------------------------------------------------------------
-
-pub const CLOCK_SPEED: Text = Text::new("Clock speed", "Tempo der Uhr");
-
-// ---- an entry ---------------------------------------------------------------------------------------------

@@ -4,7 +4,6 @@ use crate::features::command_button::CommandButton;
 use crate::features::menu::list::MenuButton;
 use crate::features::menu::texts;
 use crate::features::opening;
-use crate::features::tour::view::{Press, label_of, sections};
 use crate::i18n;
 use crate::ui::icons::{Icon, mark};
 use raft_lab::command::{Command, Facts};
@@ -15,7 +14,11 @@ use yew::prelude::*;
 pub fn title(section: Section) -> String {
     match section {
         Section::Lab => i18n::TITLE.to_owned(),
-        _ => format!("{} \u{2013} {}", label_of(section), i18n::NAME),
+        _ => format!(
+            "{} \u{2013} {}",
+            Command::for_section(section).label(),
+            i18n::NAME
+        ),
     }
 }
 
@@ -31,7 +34,7 @@ pub struct HeaderProps {
     pub section: Option<Section>,
     /// The opening has nothing to share before its first fault.
     pub hides_share: bool,
-    pub onpress: Callback<Press>,
+    pub onsection: Callback<Section>,
     pub oncommand: Callback<Command>,
 }
 
@@ -44,7 +47,7 @@ pub fn Header(props: &HeaderProps) -> Html {
                     <a href={format!("#{}", opening::ADDRESS)} data-command="opening" title={opening::texts::TO_OPENING.now()}>{ mark() }{ i18n::NAME }</a>
                 }
             </h1>
-            if !props.compact && !props.facts.real.live { { sections(props.section, &props.onpress) } }
+            if !props.compact && !props.facts.real.live { { sections(props.section, &props.onsection) } }
             // The seed, for screen readers only: the menu shows it to everyone else. The replay of a real
             // cluster has no seed.
             if !props.facts.real.replays {
@@ -59,5 +62,24 @@ pub fn Header(props: &HeaderProps) -> Html {
                 <MenuButton open={props.menu} oncommand={props.oncommand.clone()} />
             </div>
         </header>
+    }
+}
+
+/// The navigation between the main parts of the page. `at` is `None` in the opening.
+fn sections(at: Option<Section>, onsection: &Callback<Section>) -> Html {
+    let button = |name: &'static str, section: Section| {
+        html! {
+            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == Some(section)).then_some("page")}
+                    onclick={onsection.reform(move |_: MouseEvent| section)}>{ Command::for_section(section).label().now() }</button>
+        }
+    };
+    html! {
+        <nav class="places" aria-label={texts::SECTIONS.now()}>
+            { button("tour", Section::Tour) }
+            // The opening has its own button for the lab.
+            if at.is_some() { { button("lab", Section::Lab) } }
+            { button("gallery", Section::Gallery) }
+            { button("challenges", Section::Challenge) }
+        </nav>
     }
 }

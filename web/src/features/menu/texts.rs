@@ -22,7 +22,5 @@ pub const NEW_VERSION: Text = Text::new(
     "A new version of this page is ready. You can keep using this one until you reload.",
     "Eine neue Version dieser Seite ist bereit. Bis du neu lädst, läuft die alte weiter.",
 );
-pub const TOO_FAST: Text = Text::new(
-    "Too fast to announce. Slow down, or pause and go step by step.",
-    "Zu schnell zum Ansagen. Mach langsamer, oder halte an und geh schrittweise.",
-);
+
+pub const SECTIONS: Text = Text::new("Pages", "Seiten");

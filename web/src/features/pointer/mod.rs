@@ -2,16 +2,13 @@
 //! a drag draws a wall that splits the network.
 
 use crate::browser::set_timeout;
-use crate::features::layout::Panel;
 use crate::features::request::{Reply, Request};
-use crate::features::tour::state as tour;
 use crate::stage::Stage;
 use crate::stage::pointer::{Target, hit_test};
 use crate::ui::geometry::{Line, Point};
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
-use raft_lab::history::WallLine;
 use raft_lab::modes::opening::invitations::Invitation;
 use raft_lab::modes::proof::Proof;
 use raft_lab::{Lab, Selection};
@@ -219,7 +216,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         Target::Selection(Selection::Client) if newcomer => {
             return Request::Act(Invitation::SendCommand.actions(lab.run())).into();
         }
-        Target::Selection(selection) => return details(selection),
+        Target::Selection(selection) => return Request::Inspect(selection).into(),
         Target::Link(a, b) => lab.toggle_link(a, b),
         Target::Proof(proof) => lab.prove(proof),
     }
@@ -229,7 +226,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
 /// Stops or starts a node. Opens its menu instead if a challenge forbids that, or if the node is a real
 /// process, which a stray click must not kill.
 fn click_node(node: NodeId, lab: &mut Lab) -> Reply {
-    if is_narrated(lab) {
+    if lab.is_narrated() {
         return Request::Select(Some(Selection::Node(node))).into();
     }
     let (command, action) = match lab.cluster().running(node) {
@@ -247,26 +244,14 @@ fn click_node(node: NodeId, lab: &mut Lab) -> Reply {
 /// Handles a right click, a long press or Shift+Enter: opens the menu of a node, or the details of anything else.
 pub fn more(target: Target, lab: &Lab) -> Reply {
     match target {
-        _ if is_narrated(lab) => Reply::NOTHING,
+        _ if lab.is_narrated() => Reply::NOTHING,
         Target::Background => Reply::NOTHING,
         Target::Selection(Selection::Node(node)) => Request::NodeMenu(node).into(),
-        Target::Selection(selection) => details(selection),
-        Target::Link(a, b) => details(Selection::Link(a, b)),
-        Target::Proof(Proof::Election(node)) => details(Selection::Node(node)),
-        Target::Proof(Proof::Loss(node, index)) => details(Selection::Entry(node, index)),
+        Target::Selection(selection) => Request::Inspect(selection).into(),
+        Target::Link(a, b) => Request::Inspect(Selection::Link(a, b)).into(),
+        Target::Proof(Proof::Election(node)) => Request::Inspect(Selection::Node(node)).into(),
+        Target::Proof(Proof::Loss(node, index)) => Request::Inspect(Selection::Entry(node, index)).into(),
     }
-}
-
-/// Shows the details of an element in the inspector.
-pub fn details(of: Selection) -> Reply {
-    Reply::from(Request::ShowAll)
-        .and(Request::Select(Some(of)))
-        .and(Request::Show(Panel::Inspector))
-}
-
-/// Returns `true` during a step of the tour that is not an exercise. Its script needs the nodes as they are.
-pub fn is_narrated(lab: &Lab) -> bool {
-    tour::in_chapter(lab) && !tour::in_exercise(lab)
 }
 
 /// Splits the network if there are nodes on both sides of the wall. A very short drag counts as a click on the
@@ -278,7 +263,7 @@ fn end_drag(Drag { from, to, right }: Drag, lab: &mut Lab, stage: &Stage) -> Rep
     if let Some(why) = partition_refusal(lab) {
         lab.notify(why);
     } else if !right.is_empty() && right.len() < stage.layout().nodes.len() {
-        lab.partition(&right, Some(to_fractions(stage, Line { a: from, b: to })));
+        lab.partition(&right, Some(stage.layout().wall_line(Line { a: from, b: to })));
         return Request::RunChanged.into();
     }
     Reply::RENDER
@@ -287,19 +272,6 @@ fn end_drag(Drag { from, to, right }: Drag, lab: &mut Lab, stage: &Stage) -> Rep
 /// Returns the reason why the current challenge forbids partitions, if it does.
 fn partition_refusal(lab: &Lab) -> Option<String> {
     Command::Partition.refusal(&lab.facts())
-}
-
-/// Returns a straight wall with exactly these nodes on one side, if one exists.
-pub fn wall_around(stage: &Stage, group: &[NodeId]) -> Option<WallLine> {
-    let line = stage.layout().wall_around(group)?;
-    Some(to_fractions(stage, line))
-}
-
-/// Converts a line to fractions of the stage's size, so that it stays between the same nodes when the
-/// stage is resized.
-fn to_fractions(stage: &Stage, line: Line) -> WallLine {
-    let size = stage.layout().size;
-    WallLine([line.a, line.b].map(|point| (point.x / size.width, point.y / size.height)))
 }
 
 fn names(nodes: &[NodeId]) -> String {

@@ -3,9 +3,9 @@
 use crate::features::page::Page;
 use crate::features::practice::address::go_to_new_round;
 use crate::features::practice::texts;
-use crate::features::tour::texts::CHALLENGES;
 use crate::features::tour::view::{Press, button};
 use crate::ui::widgets::focus;
+use raft_lab::command::Command;
 use raft_lab::modes::practice::{Choice, Kind, Kinds, Plan, RoundView};
 use raft_lab::story::caption::Caption;
 use web_sys::Element;
@@ -130,7 +130,7 @@ fn end_buttons(missed: Kinds, onround: &Callback<Kinds>, onpress: &Callback<Pres
             } else {
                 { new("") }{ button("practice-more", texts::MORE, "strong", missed, onround) }
             }
-            { button("course-challenges", CHALLENGES, "quiet-button", Press::Challenges, onpress) }
+            { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Challenges, onpress) }
         </>
     }
 }

@@ -4,15 +4,12 @@
 //! presentation. Only the exercises of the tour can change the cluster.
 
 use crate::features::command_button::CommandButton;
-use crate::features::embed::params as embed;
 use crate::features::layout::Layout;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::features::timeline::texts as timeline_texts;
 use crate::features::timeline::view::Playhead;
-use crate::features::tour::state as tour;
-use crate::features::tour::texts as tour_texts;
-use crate::i18n::Text;
+use crate::i18n::{self, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_sim::Direction;
@@ -20,7 +17,7 @@ use yew::prelude::*;
 
 /// Returns true if a command is allowed during a presentation.
 pub const fn allows(command: Command) -> bool {
-    embed::allows(command)
+    command.is_playback()
         || matches!(
             command,
             Command::GoToStop(_) | Command::Slides | Command::Escape | Command::Theme
@@ -55,14 +52,14 @@ pub fn bar(page: &Page, head: &Playhead) -> Html {
                            onclick={page.on(Request::Command)} />
         }
     };
-    if tour::in_chapter(page.lab) {
+    if page.lab.is_in_chapter() {
         return html! {};
     }
     html! {
         <div class="slides-bar">
             if !page.lab.is_in_lesson() {
-                { step(Direction::Back, tour_texts::BACK, "quiet-button") }
-                { step(Direction::Forth, tour_texts::CONTINUE, "strong") }
+                { step(Direction::Back, i18n::BACK, "quiet-button") }
+                { step(Direction::Forth, i18n::CONTINUE, "strong") }
             }
             { leave_button(page) }
             { head.clock_view() }

@@ -1,7 +1,6 @@
 //! Starting a scene, and returning from it to the previous run.
 
 use crate::browser::address;
-use crate::features::pointer::wall_around;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::scenes::texts;
@@ -42,7 +41,11 @@ impl ScenePlayer {
         if let SceneNodes::SplitNetwork { minority, .. } | SceneNodes::TwoLeaders { minority, .. } =
             &scene_nodes
         {
-            lab.change(|parts, _| parts.history.show_wall(minority, wall_around(stage, minority)));
+            lab.change(|parts, _| {
+                parts
+                    .history
+                    .show_wall(minority, stage.layout().wall_line_around(minority));
+            });
         }
         // Close the card of the selected node, because it would hide a part of the scene.
         if lab.selection().is_some() {

@@ -1,13 +1,13 @@
 //! Exports of a run: a link, a file, embed code, a Rust test, and pictures and clips of the stage.
 
 use crate::browser::{address, files, set_timeout};
-use crate::features::embed::html as embed;
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::share::caption::Caption;
 use crate::features::share::clip::{self, Clip};
+use crate::features::share::embed_code;
 use crate::features::share::moments;
 use crate::features::share::moments::Annotation;
 use crate::features::share::picture;
@@ -166,7 +166,7 @@ impl Export {
             return;
         };
         let title = texts::embed_title(lab.cluster().nodes());
-        let code = embed::code(&address::page(), &fragment, &title);
+        let code = embed_code::code(&address::page(), &fragment, &title);
         let send = self.send.clone();
         spawn_local(async move {
             let copied = files::copy(code.clone()).await;

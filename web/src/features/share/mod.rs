@@ -2,6 +2,7 @@
 
 pub mod caption;
 pub mod clip;
+mod embed_code;
 pub mod export;
 pub mod import;
 pub mod moments;

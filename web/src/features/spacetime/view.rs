@@ -6,6 +6,7 @@ use crate::ui::icons::Icon;
 use raft_lab::format::{seconds, with_capital};
 use raft_lab::selection::cause::PickedEvent;
 use raft_lab::story::feed::Line;
+use raft_lab::story::texts::cited_reason;
 use raft_sim::EventId;
 use std::rc::Rc;
 use web_sys::Element;
@@ -96,7 +97,7 @@ fn picked_details(props: &SpacetimeProps) -> Html {
 
 fn line_view(line: &Line, picked: EventId) -> Html {
     let description = &line.description;
-    let why = crate::features::story::view::why(description.why.as_deref(), description.section);
+    let why = cited_reason(description.why.as_deref(), description.section);
     let main = line.id == picked;
     html! {
         <p key={line.id.0} class={classes!(main.then_some("st-picked"))}>

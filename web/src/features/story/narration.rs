@@ -1,7 +1,7 @@
 //! Narration for screen readers: important events, at most one sentence per second. It is suspended while
 //! there are too many events.
 
-use crate::features::menu::texts as reach;
+use crate::features::story::texts;
 use raft_lab::story::caption::Caption;
 use raft_lab::story::lines::Line;
 use raft_sim::EventId;
@@ -73,7 +73,7 @@ impl Narrator {
                 return None;
             }
             self.said = Some(now);
-            return Some(reach::TOO_FAST.into());
+            return Some(texts::TOO_FAST.into());
         }
         self.too_fast = false;
         if self.waiting.is_empty() {
@@ -147,7 +147,7 @@ mod tests {
         let mut narrator = Narrator::default();
         assert_eq!(
             narrate(&mut narrator, 1..=7, 0.0).as_deref(),
-            Some(reach::TOO_FAST.now())
+            Some(texts::TOO_FAST.now())
         );
         assert_eq!(narrate(&mut narrator, 1..=14, 2_000.0), None);
         assert_eq!(narrate(&mut narrator, 1..=14, 9_000.0), None);

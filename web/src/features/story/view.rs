@@ -146,19 +146,9 @@ fn FeedLine(props: &FeedLineProps) -> Html {
             <button type="button" class="feed-time" {onclick} title={i18n::GO_THERE.now()}>{ seconds(*at) }</button>
             <p class="feed-title"><b>{ &description.subject }</b>{ " " }{ &description.says }</p>
             if description.why.is_some() || description.section.is_some() {
-                <p class="feed-why">{ why(description.why.as_deref(), description.section) }</p>
+                <p class="feed-why">{ texts::cited_reason(description.why.as_deref(), description.section) }</p>
             }
             <button type="button" class="why-link" data-command="why" data-why={id.0.to_string()}>{ i18n::WHY_BUTTON.now() }</button>
         </li>
-    }
-}
-
-/// A reason, followed by the section of the paper: "known to be on 3 of 5 disks (Raft paper, §5.4.2)".
-pub fn why(why: Option<&str>, section: Option<&str>) -> String {
-    match (why.filter(|why| !why.is_empty()), section.map(texts::citation)) {
-        (Some(why), Some(section)) => format!("{why} ({section})"),
-        (Some(why), None) => why.to_owned(),
-        (None, Some(section)) => section,
-        (None, None) => String::new(),
     }
 }

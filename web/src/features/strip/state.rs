@@ -1,7 +1,6 @@
 //! Which strip is shown, and what its buttons do.
 
 use crate::browser::files;
-use crate::features::given::state::{back_to_table, go_to_history};
 use crate::features::layout::Overlay;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
@@ -9,6 +8,7 @@ use crate::features::runs::found::{share, show_run, watch};
 use crate::features::strip::{picture, texts};
 use raft_lab::Lab;
 use raft_lab::command::Command;
+use raft_lab::modes::given::history_fragment;
 use raft_lab::strip::Strip;
 use raft_lab::strip::history::Verdict;
 use raft_sim::given::Table;
@@ -71,11 +71,11 @@ impl StripPage {
             (Msg::Found, _) | (_, None) => Reply::NOTHING,
             (Msg::Watch, Some(strip)) => watch(strip, lab, runs),
             (Msg::Share, Some(strip)) if strip.answer.is_some() => Request::Command(Command::CopyLink).into(),
-            (Msg::Later, Some(strip)) => {
-                later_table(strip).map_or(Reply::NOTHING, |table| go_to_history(table).into())
-            }
+            (Msg::Later, Some(strip)) => later_table(strip).map_or(Reply::NOTHING, |table| {
+                Request::GoTo(history_fragment(table)).into()
+            }),
             (Msg::GoTo(_), Some(strip)) if strip.answer.is_some() && strip.recording.is_none() => {
-                back_to_table(lab);
+                lab.back_to_table();
                 Request::CloseOverlay.into()
             }
             (Msg::Share, Some(strip)) => share(strip, lab, runs),

@@ -1,7 +1,7 @@
 //! The cluster as a table with one row per node, an accessible alternative to the stage.
 
-use crate::features::inspector::content::role;
 use crate::features::table::texts;
+use crate::i18n::role;
 use raft_sim::{Cluster, NodeId, Observed, Running, node_name};
 
 #[derive(Clone, Debug, PartialEq)]

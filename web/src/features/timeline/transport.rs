@@ -4,7 +4,6 @@ use crate::features::command_button::CommandButton;
 use crate::features::timeline::content::TimelineView;
 use crate::features::timeline::texts;
 use crate::features::timeline::view::{Playhead, Timeline};
-use crate::features::tour::texts as tour_texts;
 use crate::i18n;
 use crate::ui::icons::Icon;
 use crate::ui::keys::target;
@@ -42,7 +41,7 @@ pub struct TransportProps {
 /// The button that plays or pauses the run, or restarts a lost challenge.
 pub fn play_button(facts: Facts, oncommand: &Callback<Command>) -> Html {
     let label = match (facts.lost, facts.playing) {
-        (true, _) => Some(tour_texts::AGAIN),
+        (true, _) => Some(i18n::AGAIN),
         (false, true) => Some(i18n::PAUSE),
         (false, false) => None,
     };

@@ -3,10 +3,10 @@
 //!
 //! The area for the texts has a fixed height, so that the button to continue is always in the same place.
 
-use crate::features::given::texts::HOW_COULD_THEY_ARISE;
 use crate::features::tour::caption::rich_text;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::{Press, button};
+use crate::i18n::HOW_COULD_THEY_ARISE;
 use crate::i18n::{Text, language};
 use crate::ui::icons::Icon;
 use crate::ui::swipe::Swipe;

@@ -2,7 +2,6 @@
 
 use crate::browser::{address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
-use crate::features::given::state::go_to_history;
 use crate::features::layout::{Overlay, zoom};
 use crate::features::opening;
 use crate::features::page::Page;
@@ -22,8 +21,9 @@ use raft_lab::LessonPosition;
 use raft_lab::command::Command;
 use raft_lab::modes::challenge::{self, CHALLENGES};
 use raft_lab::modes::chapter::tour;
-use raft_lab::modes::presentation::{Panel, Section};
-use raft_lessons::{GLOSSARY, Progress};
+use raft_lab::modes::given::history_fragment;
+use raft_lab::modes::presentation::Section;
+use raft_lessons::GLOSSARY;
 use yew::prelude::*;
 
 #[derive(Debug)]
@@ -91,9 +91,9 @@ impl Tour {
             }
             PendingAction::Press(press) => {
                 let request = handle(press, lab, runs);
-                // While a dialog is open, the address stays the same, because it may be that of the dialog.
+                // While a dialog is open, the address stays the same, because it may be that of the dialog. `GoTo` sets its own.
                 let in_dialog = match request {
-                    Some(Request::Open(_) | Request::Command(Command::Gallery)) => true,
+                    Some(Request::Open(_) | Request::GoTo(_) | Request::Command(Command::Gallery)) => true,
                     Some(Request::CloseOverlay | Request::RevealStage) => false,
                     _ => in_dialog,
                 };
@@ -153,7 +153,7 @@ impl Tour {
 
     pub fn chapters_view(&self, page: &Page) -> Html {
         let onclose = page.onclose();
-        chapters(last_visited(), in_chapter(page.lab), &self.onpress(), onclose)
+        chapters(last_visited(), page.lab.is_in_chapter(), &self.onpress(), onclose)
     }
 }
 
@@ -184,8 +184,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
                 if chapter_number(lab) == Some(tour::FIGURE_7) {
                     let fragment = format!("logs/{}", lab.cluster().given()?.address());
                     runs.go_home(lab);
-                    address::set_fragment(Some(&fragment));
-                    return Some(Request::FollowAddress);
+                    return Some(Request::GoTo(fragment));
                 }
                 return handle(after_chapter(lab), lab, runs);
             }
@@ -193,7 +192,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
         Press::LogsHistory => {
             let table = lab.cluster().given()?.clone();
             runs.go_home(lab);
-            return Some(go_to_history(&table));
+            return Some(Request::GoTo(history_fragment(&table)));
         }
         Press::Back => match before_chapter(lab) {
             Some(press) => return handle(press, lab, runs),
@@ -307,18 +306,11 @@ pub fn route(fragment: &str) -> Option<Press> {
 /// the steps.
 pub fn key(key: &str, lab: &Lab) -> Option<Press> {
     match key {
-        _ if !in_chapter(lab) => None,
-        " " | "Enter" | "ArrowRight" | "PageDown" if !in_exercise(lab) => Some(Press::Continue),
+        _ if !lab.is_in_chapter() => None,
+        " " | "Enter" | "ArrowRight" | "PageDown" if !lab.is_in_exercise() => Some(Press::Continue),
         "ArrowLeft" | "PageUp" => Some(Press::Back),
         _ => None,
     }
-}
-
-/// Returns true if a chapter waits for the user to do an exercise.
-pub fn in_exercise(lab: &Lab) -> bool {
-    lab.modes()
-        .chapter()
-        .is_some_and(|open| open.guide().progress() == Progress::Tries)
 }
 
 /// Returns false in a lesson that does not need the client's command field.
@@ -336,14 +328,9 @@ pub fn section(lab: &Lab, overlay: Option<&Overlay>) -> Section {
     }
 }
 
-/// Returns true if the open lesson goes step by step, as a chapter does. The page then hides most of its other parts.
-pub fn in_chapter(lab: &Lab) -> bool {
-    lab.presentation().panel == Panel::Steps
-}
-
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.
 pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
-    match (in_chapter(lab), compact) {
+    match (lab.is_in_chapter(), compact) {
         (true, _) => sentence_insets(compact),
         (false, false) => Insets {
             top: 58.0,

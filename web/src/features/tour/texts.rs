@@ -1,13 +1,9 @@
 //! Texts for the tour, the glossary and challenges.
 
-pub use crate::i18n::CONTINUE;
 use crate::i18n::Text;
+pub use crate::i18n::{AGAIN, BACK, CONTINUE};
 use raft_lab::say;
 
-pub const SECTIONS: Text = Text::new("Pages", "Seiten");
-pub const TOUR: Text = Text::same("Tour");
-pub const LAB: Text = Text::new("Lab", "Labor");
-pub const CHALLENGES: Text = Text::new("Challenges", "Aufgaben");
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");
 pub const FINISH: Text = Text::new("Finish", "Fertig");
@@ -16,11 +12,9 @@ pub const TO_FIGURE_7: Text = Text::new(
     "Extra: the seven logs of figure 7",
     "Extra: die sieben Logs aus Abbildung 7",
 );
-pub const BACK: Text = Text::new("Back", "Zurück");
 pub const REPLAY: Text = Text::new("Replay this step", "Diesen Schritt wiederholen");
 pub const NEW_CLUSTER: Text = Text::new("A new cluster", "Ein neuer Cluster");
 pub const TAKE_OVER: Text = Text::new("Open in lab", "Ins Labor");
-pub const AGAIN: Text = Text::new("Try again", "Noch einmal");
 pub const SHOW_ME: Text = Text::new("Show me", "Zeig es mir");
 pub const SHOWING: Text = Text::new("Watch: the solution is playing.", "Sieh zu: Die Lösung läuft.");
 pub const HINT: Text = Text::new("Hint", "Tipp");

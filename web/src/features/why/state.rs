@@ -2,9 +2,8 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::window;
-use crate::features::layout::{Layout, Panel};
+use crate::features::layout::Panel;
 use crate::features::request::{Reply, Request};
-use crate::features::spacetime::state::DiagramPanel;
 use crate::features::why::highlight::{highlight, hovered};
 use crate::features::why::view::WhyPanel;
 use crate::ui::keys::target;
@@ -53,14 +52,12 @@ impl Why {
         }
     }
 
-    pub fn update(&mut self, msg: Msg, lab: &mut Lab, diagram: &mut DiagramPanel, layout: &Layout) -> Reply {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab) -> Reply {
         match msg {
             Msg::Point(hovered) => {
                 if lab.point(hovered) {
                     self.highlight(lab);
-                    if layout.shows(Panel::Spacetime) {
-                        diagram.paint(lab);
-                    }
+                    return Request::PaintDiagram.into();
                 }
                 return Reply::NOTHING;
             }
@@ -76,10 +73,10 @@ impl Why {
             }
             Msg::GoToStep(to) => {
                 lab.go_to_why_step(to);
-                if let Some(event) = lab.event() {
-                    diagram.scroll_to(event, lab);
-                }
                 self.focus_selector = Some("[aria-current] button");
+                if let Some(event) = lab.event() {
+                    return Request::ScrollDiagram(event).into();
+                }
             }
             Msg::Close => {
                 lab.change(|parts, _| parts.selected.forget_why());

@@ -16,11 +16,6 @@ pub const MORE_BEFORE: Text = Text::new(
     "Frühere Ursachen werden nicht gezeigt.",
 );
 
-/// Label for screen readers.
-pub fn why_label(name: &str, state: &str) -> String {
-    say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
-}
-
 pub fn folded(messages: u32, writes: u32) -> String {
     let messages = match messages {
         0 => String::new(),

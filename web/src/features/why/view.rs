@@ -5,7 +5,8 @@ use crate::features::why::texts;
 use crate::i18n;
 use crate::ui::icons::Icon;
 use raft_lab::format::{seconds, with_capital};
-use raft_lab::story::why::{Question, Step, Why};
+use raft_lab::story::texts::cited_reason;
+use raft_lab::story::why::{Step, Why};
 use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
@@ -38,7 +39,7 @@ pub fn WhyPanel(props: &WhyProps) -> Html {
         });
     }
     let go = |to: usize| props.onstep.reform(move |_: MouseEvent| to);
-    let section = crate::features::story::view::why(Some(&view.rule), view.section);
+    let section = cited_reason(Some(&view.rule), view.section);
     html! {
         <section ref={answer} class="why" data-why-panel="" aria-label={texts::WHY_TITLE.now()}>
             <header>
@@ -78,14 +79,5 @@ fn shown(step: &Step, number: usize, at: usize, onclick: Callback<MouseEvent>) -
                 </span>
             </button>
         </li>
-    }
-}
-
-/// A button that shows a value, such as a node's role. Pressing the button asks why the value is as it is.
-pub fn ask(name: &str, state: String, question: Question, onask: &Callback<Question>) -> Html {
-    let label = texts::why_label(name, &state);
-    let onclick = onask.reform(move |_: MouseEvent| question);
-    html! {
-        <button type="button" class="ask" data-command="ask" data-ask={question.name()} aria-label={label} {onclick}>{ state }</button>
     }
 }

@@ -3,6 +3,7 @@
 
 use crate::stage::layout::Layout;
 use crate::ui::geometry::{Line, Point, Rect};
+use raft_lab::history::WallLine;
 use raft_sim::NodeId;
 
 /// Distance of the text from the wall.
@@ -15,6 +16,16 @@ const HALF_HEIGHT: f64 = 9.0;
 const CANDIDATE_SPACING: f64 = 14.0;
 
 impl Layout {
+    /// Converts a line to fractions of the stage's size, so that it stays between the same nodes when the stage is resized.
+    pub fn wall_line(&self, line: Line) -> WallLine {
+        WallLine([line.a, line.b].map(|point| (point.x / self.size.width, point.y / self.size.height)))
+    }
+
+    /// [`Layout::wall_around`], as the lab stores it.
+    pub fn wall_line_around(&self, group: &[NodeId]) -> Option<WallLine> {
+        Some(self.wall_line(self.wall_around(group)?))
+    }
+
     /// A straight wall with `group` on one side and all other nodes on the other, or `None` if no straight
     /// wall can separate them.
     pub fn wall_around(&self, group: &[NodeId]) -> Option<Line> {

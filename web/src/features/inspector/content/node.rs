@@ -2,7 +2,6 @@
 
 use crate::features::inspector::content::{NodeSettings, Row};
 use crate::features::inspector::texts;
-use crate::features::members::texts as members_texts;
 use crate::i18n::{self, Text};
 use crate::ui::geometry::decimal;
 use raft_lab::format::span;
@@ -152,7 +151,7 @@ fn raft(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     }
     if node.clock.per_million != 1_000_000 {
         let percent = decimal(f64::from(node.clock.per_million) / 10_000.0, 2);
-        rows.push(Row::new(members_texts::CLOCK_SPEED, format!("{percent}\u{a0}%")));
+        rows.push(Row::new(texts::CLOCK_SPEED, format!("{percent}\u{a0}%")));
     }
     rows
 }
@@ -289,18 +288,8 @@ fn state_machine(node: &NodeView) -> Vec<Row> {
 fn status_text(node: &NodeView) -> String {
     match node.running {
         Running::Stopped => i18n::STOPPED.to_owned(),
-        Running::Paused => i18n::paused(role(node.status.role)),
-        Running::Running => i18n::role_of_term(role(node.status.role), node.status.term.0),
-    }
-}
-
-/// The role's name in the current language.
-pub fn role(role: Role) -> &'static str {
-    match role {
-        Role::Follower => i18n::FOLLOWER.now(),
-        Role::PreCandidate => i18n::PRE_CANDIDATE.now(),
-        Role::Candidate => i18n::CANDIDATE.now(),
-        Role::Leader => i18n::LEADER_ROLE.now(),
+        Running::Paused => i18n::paused(i18n::role(node.status.role)),
+        Running::Running => i18n::role_of_term(i18n::role(node.status.role), node.status.term.0),
     }
 }
 

@@ -5,26 +5,17 @@ use crate::features::command_button::CommandButton;
 use crate::features::inspector::content::MessageCard;
 use crate::features::inspector::texts;
 use crate::features::inspector::view::{InspectorProps, rows};
-use crate::features::story::view::why;
 use raft_lab::command::Command;
 use raft_lab::format::seconds;
+use raft_lab::story::texts::cited_reason;
 use raft_sim::story::Description;
 use yew::prelude::*;
-
-/// Commands for a message in flight.
-pub const MESSAGE_COMMANDS: [Command; 5] = [
-    Command::DeliverMessage,
-    Command::DropMessage,
-    Command::DelayMessage,
-    Command::DelayMessageMore,
-    Command::DuplicateMessage,
-];
 
 fn description_view(description: &Description) -> Html {
     html! {
         <>
             <span class="told">{ description.title() }</span>
-            <span class="told-why">{ why(description.why.as_deref(), description.section) }</span>
+            <span class="told-why">{ cited_reason(description.why.as_deref(), description.section) }</span>
         </>
     }
 }
@@ -37,7 +28,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
             if let Some(rpc) = &card.rpc { <p class="quiet" data-rpc="">{ rpc }</p> }
             if card.travels {
                 <div class="actions deeds" role="group" aria-label={texts::MESSAGE_ACTIONS.now()}>
-                    { for MESSAGE_COMMANDS.into_iter().map(|command| html! {
+                    { for Command::FOR_MESSAGE.into_iter().map(|command| html! {
                         <CommandButton key={command.name()} {command} facts={props.facts} onclick={props.oncommand.clone()} />
                     }) }
                 </div>

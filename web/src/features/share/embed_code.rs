@@ -5,7 +5,7 @@ const IFRAME_HEIGHT: u32 = 520;
 
 /// Builds the `<iframe>` element. `page` is the address of this page without parameters and fragment,
 /// `fragment` the fragment of a link to the run, and `title` the description for screen readers.
-pub fn code(page: &str, fragment: &str, title: &str) -> String {
+pub(super) fn code(page: &str, fragment: &str, title: &str) -> String {
     let mut code = String::from("<iframe src=\"");
     push_escaped(&mut code, page);
     code.push_str(if page.contains('?') { "&amp;" } else { "?" });
