@@ -34,10 +34,13 @@ pub enum Choice {
     Lesson(String),
 }
 
-/// Synonyms that people use to search for a command.
+/// Synonyms that people use to search for a command, and the words on the buttons of what it opens.
 #[rustfmt::skip]
-const SYNONYMS: [(Command, Text); 18] = [
-    (Command::EditLogs, Text::new("figure 7 exam quiz type paste", "abbildung figure 7 klausur prüfung quiz eingeben")),
+const SYNONYMS: [(Command, Text); 19] = [
+    (Command::EditLogs, Text::new(
+        "figure 7 exam quiz type paste possible valid who can win which entries are safe how could these arise",
+        "abbildung figure 7 klausur prüfung quiz eingeben möglich gültig wer kann gewinnen welche einträge sind sicher wie entstehen diese")),
+    (Command::Rules, Text::new("rewrite longest log figure 2", "umschreiben längste längstes log abbildung figure 2")),
     (Command::Play, Text::new("pause hold freeze run", "pause anhalten laufen")),
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
@@ -56,6 +59,9 @@ const SYNONYMS: [(Command, Text); 18] = [
     (Command::Language, Text::new("language german", "sprache englisch")),
     (Command::Metrics, Text::new("figures statistics numbers", "zahlen statistik messwerte")),
 ];
+
+/// Synonyms for words of the glossary, by their names.
+const WORD_SYNONYMS: [(&str, Text); 1] = [("node", Text::new("replicas", "replikate"))];
 
 /// Finds the commands, nodes and links that match all searched words. Matches at the start of words in the
 /// name or its synonyms come first, then other matches in the name, then matches in the description. Within
@@ -131,11 +137,13 @@ pub fn search(words: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
     };
     for word in GLOSSARY {
         let details = word.details(language()).unwrap_or_default();
+        let synonyms = WORD_SYNONYMS.iter().find(|(name, _)| *name == word.name);
+        let synonyms = synonyms.map_or("", |(_, synonyms)| synonyms.now());
         offer_reading(
             Command::Glossary,
             Choice::Word(word.name),
             word.called(language()),
-            word.name,
+            &format!("{} {synonyms}", word.name),
             format!("{} {details}", word.means(language())).trim_end(),
         );
     }
@@ -332,6 +340,13 @@ mod tests {
             ("glossary", "glossary"),
             ("figure 7", "edit-logs"),
             ("exam", "edit-logs"),
+            ("arise", "edit-logs"),
+            ("possible", "edit-logs"),
+            ("valid", "edit-logs"),
+            ("Who can win?", "edit-logs"),
+            ("Which entries are safe?", "edit-logs"),
+            ("How could these logs arise?", "edit-logs"),
+            ("longest log", "rules"),
         ] {
             let mut facts = facts();
             (facts.branched, facts.member.has_leader) = (true, true);
@@ -418,6 +433,7 @@ mod tests {
         assert!(choices("matchIndex").contains(&lesson("tour/repair")));
         assert!(choices("logs")[..2].contains(&Choice::Command(Command::EditLogs)));
         assert!(choices("server").contains(&Choice::Word("node")));
+        assert_eq!(choices("replica")[0], Choice::Word("node"));
     }
 
     /// The Share dialog promises this.
