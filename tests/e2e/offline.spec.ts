@@ -113,6 +113,21 @@ test("a new version is offered, and the cluster keeps running until the offer is
   site.close();
 });
 
+for (const [what, options, address] of [["a reload", {}, ""], ["a link", longAlone, "?speed=1/2#gallery"]] as const)
+  test(`${what} brings the new version without a question`, options, async ({ lab, page }) => {
+    const site = await serve(rebuilt);
+    await keep(lab, site.url);
+    site.change();
+    // On a busy machine the host's answer may come too late. The page then starts, and the next attempt finds the version ready.
+    await expect(async () => {
+      await (address ? page.goto("about:blank").then(() => page.goto(site.url + address)) : page.reload()).catch(() => undefined);
+      await expect.poll(() => page.evaluate(() => caches.keys()).catch(() => []), { timeout: 10_000 }).toEqual([expect.stringContaining(" x")]);
+    }).toPass({ timeout: 45_000 });
+    await expect(address ? page.locator("[data-card]").first() : lab.nodes().first()).toBeVisible();
+    await expect(page.locator('[data-command="take-version"]')).toHaveCount(0);
+    site.close();
+  });
+
 test("a tab keeps its version while another tab switches to the new one", async ({ lab, page, context }) => {
   const site = await serve(newVersion);
   const other = new Lab(await context.newPage());

@@ -116,11 +116,38 @@ const storeForOfflineUse = async () => {
   }
 };
 
+// A reload must bring the newest version, and a link may need it. The stored page would otherwise run until the user
+// accepts the offer. Resolves to true if a new version has taken over, so that the page must be loaded again.
+const takeNewVersion = async () => {
+  const [navigation] = performance.getEntriesByType("navigation");
+  const isReload = navigation instanceof PerformanceNavigationTiming && navigation.type === "reload";
+  if (!serviceWorker || !navigator.serviceWorker?.controller || self !== top || !(isReload || location.hash)) return false;
+  // Servers that disagree about the version must not cause one reload after the other.
+  const mark = "raftarium.updated";
+  if (sessionStorage.getItem(mark)) return sessionStorage.removeItem(mark), false;
+  const registration = await navigator.serviceWorker.getRegistration();
+  if (!registration) return false;
+  /** @param {number} ms @param {Promise<unknown>} promise */
+  const within = (ms, promise) => Promise.race([promise.then(() => true, () => false), new Promise((resolve) => setTimeout(resolve, ms, false))]);
+  /** @param {EventTarget} target @param {string} type */
+  const next = (target, type) => new Promise((resolve) => target.addEventListener(type, resolve, { once: true }));
+  // A network that does not answer must not keep the stored page from starting.
+  await within(1000, registration.update());
+  if (registration.installing) await within(15_000, next(registration.installing, "statechange"));
+  if (!registration.waiting) return false;
+  registration.waiting.postMessage("take over");
+  if (!(await within(3000, next(navigator.serviceWorker, "controllerchange")))) return false;
+  sessionStorage.setItem(mark, "yes");
+  return true;
+};
+
 try {
   const query = new URLSearchParams(location.search);
   // An address such as #tour cannot be shown without its text.
   if (location.hash.startsWith("#tour")) void load(files.tour);
-  const [program] = await Promise.all([loadWithProgress(files.program), parsed]);
+  // The program does not start before this is known, because it would change an address that it cannot read.
+  const [program, isOutdated] = await Promise.all([loadWithProgress(files.program), takeNewVersion().catch(() => false), parsed]);
+  if (isOutdated) await new Promise(() => location.reload());
   // net.js has already reported that this browser is too old, or that a script is missing.
   if (document.documentElement.dataset.crashed) throw new TypeError("this browser cannot run the page");
   // The fonts load after the program, so that they do not delay it.
