@@ -10,7 +10,7 @@ export interface Place {
 }
 
 /** A dialog that is opened by a command. */
-const dialog = (command: string, name = command): Place => ({
+export const dialog = (command: string, name = command): Place => ({
   name: `dialog ${name}`,
   async go(lab) {
     await lab.page.keyboard.press("Escape");
@@ -62,7 +62,7 @@ const legend: Place = {
   },
 };
 
-const address = (name: string, hash: string, selector: string): Place => ({
+export const address = (name: string, hash: string, selector: string): Place => ({
   name,
   async go(lab) {
     await lab.page.evaluate((hash) => void (location.hash = hash), hash);
@@ -93,7 +93,7 @@ export const opening = (language: string): Place[] => [
 ];
 
 /** The lab, paused just after the commit of a command. */
-const pausedLab = (query: string): Place => ({
+export const pausedLab = (query: string): Place => ({
   name: "lab",
   showsNetwork: true,
   async go(lab) {

@@ -41,6 +41,8 @@ xflags::xflags! {
             /// Files in tests/e2e, or parts of their names, or FILE:LINE.
             repeated files: String
         }
+        /// Draw every place and dialog of the page on contact sheets, in target/sheets.
+        cmd sheets {}
         /// Install tools and build ahead for the stages of .ci/run, which starts this itself.
         cmd prebuild {}
         /// Build the page as static files in dist/, for any path of any web server.

@@ -56,6 +56,7 @@ fn dispatch(command: XtaskCmd) -> Result<()> {
         XtaskCmd::Preview(_) => preview::run(),
         XtaskCmd::MeasurePage(_) => visit::measure(),
         XtaskCmd::Bench(flags) => bench::run(&flags),
+        XtaskCmd::Sheets(_) => visit::sheets(),
         XtaskCmd::BenchNodes(flags) => bench_nodes::run(&flags),
         XtaskCmd::Conformance(flags) => {
             // The user's path is relative to the current directory, but cargo runs in the root of the checkout.

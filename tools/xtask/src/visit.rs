@@ -24,6 +24,14 @@ impl BrowserSession {
         Self::of(&dist::published()?, system::browser()?)
     }
 
+    /// Builds the page without optimisation, and serves it for Chromium.
+    fn of_debug_build() -> Result<Self> {
+        page::install_tools()?;
+        let built = target().join("test-page");
+        page::trunk("build", &built).arg("--quiet").run()?;
+        Self::of(&built, system::headless_browser()?)
+    }
+
     /// Serves `directory` under a sub-path, so that a link which works only at the top of a site fails.
     pub(crate) fn of(directory: &Path, browser: PathBuf) -> Result<Self> {
         tools::npm_packages()?;
@@ -65,15 +73,22 @@ pub(crate) fn test_page(flags: &TestPage) -> Result<()> {
         flags.title.is_some() || !flags.files.is_empty(),
         "name a file or a title. `cargo xtask test --only dist --only element --only e2e` runs all tests"
     );
-    page::install_tools()?;
-    let built = target().join("test-page");
-    page::trunk("build", &built).arg("--quiet").run()?;
-    let mut playwright = BrowserSession::of(&built, system::headless_browser()?)?.playwright("playwright");
+    let mut playwright = BrowserSession::of_debug_build()?.playwright("playwright");
     let title = flags.title.iter().flat_map(|title| ["--grep", title]);
     ensure!(
         playwright.args(&flags.files).args(title).status()?.success(),
         "some tests failed"
     );
+    Ok(())
+}
+
+/// `cargo xtask sheets`.
+pub(crate) fn sheets() -> Result<()> {
+    let directory = target().join("sheets");
+    let mut playwright = BrowserSession::of_debug_build()?.playwright("sheets");
+    let status = playwright.env("RAFTARIUM_SHEETS", &directory).status()?;
+    ensure!(status.success(), "some places could not be opened");
+    println!("Wrote the sheets to {}.", directory.display());
     Ok(())
 }
 
