@@ -129,8 +129,11 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
             shared.clone(),
         ));
         tokio::spawn(async move {
+            // A write that has to wait would be dropped if its client closed the connection.
+            let (commands, mut replies) = (commands + "QUIT\n", String::new());
             client.write_all(commands.as_bytes()).await.unwrap();
-            read_all(client).await
+            client.read_to_string(&mut replies).await.unwrap();
+            replies
         })
     };
     let part = "x".repeat(60_000);
