@@ -64,7 +64,7 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     cluster.add_joining_node_to_config();
     let printed = run_cluster_up_until(&cluster, |so_far| {
         so_far.contains("node 2 has ended")
-            && so_far.contains("node 5 starting")
+            && so_far.contains("node 5 is starting")
             && cluster.ask(4, "dbsize").is_some()
     });
     assert!(
