@@ -5,6 +5,7 @@
 use crate::browser::listen::Listener;
 use crate::browser::window;
 use crate::i18n;
+use crate::ui::focus::focused;
 use crate::ui::icons::Icon;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlDialogElement, KeyboardEvent};
@@ -37,6 +38,7 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
         use_effect_with((), move |()| {
             let shown = dialog.cast::<HtmlDialogElement>();
             let covered = shown.as_ref().map(cover).unwrap_or_default();
+            let previous_focus = focused();
             if let Some(dialog) = &shown {
                 dialog.show();
                 let _ = dialog.focus();
@@ -48,9 +50,12 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
                 for element in covered {
                     let _ = element.remove_attribute("inert");
                 }
-                // Closing the dialog returns the focus to the element that had it before.
-                if let Some(dialog) = shown {
-                    dialog.close();
+                let Some(dialog) = shown else { return };
+                dialog.close();
+                // That should return the focus, but Chromium 148 leaves it in a dialog that is not modal.
+                let keeps_focus = focused().is_some_and(|element| dialog.contains(Some(&element)));
+                if let Some(element) = previous_focus.filter(|_| keeps_focus) {
+                    let _ = element.focus();
                 }
             }
         });

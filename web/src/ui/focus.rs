@@ -89,6 +89,10 @@ impl State {
     }
 }
 
+pub fn focused() -> Option<HtmlElement> {
+    window().document()?.active_element()?.dyn_into().ok()
+}
+
 /// Returns `false` if the element cannot keep the focus. Browsers take it away only in a later frame.
 fn is_available(element: &Element) -> bool {
     let bounds = element.get_bounding_client_rect();

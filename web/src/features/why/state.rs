@@ -6,6 +6,7 @@ use crate::features::layout::Panel;
 use crate::features::request::{Reply, Request};
 use crate::features::why::highlight::{highlight, hovered};
 use crate::features::why::view::WhyPanel;
+use crate::ui::focus::focused;
 use crate::ui::keys::target;
 use raft_lab::selection::cause::HoverTarget;
 use raft_lab::story::why::Question;
@@ -158,10 +159,6 @@ pub fn question(lab: &Lab, in_caption: Option<EventId>) -> Option<Question> {
         let event = in_caption.or_else(|| lab.event());
         event.map(Question::Event)
     })
-}
-
-fn focused() -> Option<HtmlElement> {
-    window().document()?.active_element()?.dyn_into().ok()
 }
 
 /// Returns the question for a click on a "why" button or on a cell of the log table.
