@@ -1,5 +1,5 @@
 // What a visitor gets on arrival, whatever the storage holds and whichever tab the address names.
-import { expect, loadAfresh, remember, test, travel } from "./lab.ts";
+import { expect, loadAfresh, remember, test } from "./lab.ts";
 
 test("first visit has the opening when other pages of the origin have used the storage", async ({ page }) => {
   for (const key of ["theme", "raftarium-notes", "blog.raftarium.seen"]) await remember(page, key, "1");
@@ -32,7 +32,7 @@ for (const language of ["en", "de"])
   test(`name of every tab is an address (${language})`, async ({ page }) => {
     await page.goto(`./?lang=${language}&seed=7`);
     const tabs = page.locator("header [data-place]");
-    await expect(tabs).toHaveCount(4);
+    await expect(tabs).toHaveCount(5);
     for (const name of await tabs.allTextContents()) {
       await loadAfresh(page, `./?lang=${language}#${name.toLowerCase().replaceAll(" ", "-")}`);
       await expect(page.locator("header [data-place][aria-current]")).toHaveText(name);
@@ -41,15 +41,3 @@ for (const language of ["en", "de"])
       if (page.url().endsWith("#gallery")) await expect(page.locator("[data-card]").first()).toBeVisible();
     }
   });
-
-test("name of a tab that is typed into a running page is one step in the history", async ({ page }) => {
-  const current = page.locator("header [data-place][aria-current]");
-  await page.goto("./#tour");
-  await expect(current).toHaveText("Tour");
-  for (const name of ["Lab", "Break Raft"]) {
-    await page.evaluate((name) => void (location.hash = name), name);
-    await expect(current).toHaveText(name);
-    await travel(page, "back");
-    await expect(current).toHaveText("Tour");
-  }
-});

@@ -28,8 +28,6 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     await lab.expectPaused();
     await page.reload();
     await expect(caption(page)).toContainText("these are the logs of the table");
-    // On a phone, the notice of the reload covers the button.
-    await lab.command("dismiss").click();
     await lab.command("back-to-table").click();
     await expect(page.locator("[data-logs]")).toHaveValue(/^L: 1 1 1 4 4 5 5 6 6 6 stopped\n/);
   });

@@ -37,7 +37,6 @@ test("a copied link opens the same run at the same event", { tag: "@chromium" },
   await expect(notice(lab)).toContainText("copied");
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link).toMatch(/#run=[\w-]+&event=\d+$/);
-  await expect.poll(() => new URL(page.url()).hash, "the address has the hash of the link").toBe(new URL(link).hash);
   await page.locator("body").press("ArrowRight");
   await page.locator("body").press("ArrowLeft");
   const before = { clock: await lab.clock(), roles: await lab.inRole("follower"), run: (await saved(lab)).recording };

@@ -1,5 +1,5 @@
-// The page works in whatever order it is used: changes of place, browser history, keyboard focus, remembered runs.
-import { loadAfresh, daily, editStorage, expect, long, test, travel, type Lab } from "./lab.ts";
+// The page works in whatever order it is used: changes of place, keyboard focus, remembered runs. walk.spec.ts has the history.
+import { loadAfresh, daily, editStorage, expect, long, test, type Lab } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
 /** The page saves a second after a change. By this frame, it has had the chance to save the wrong run. */
@@ -10,7 +10,6 @@ const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 const place = (lab: Lab, name: string) => lab.page.locator(`[data-place="${name}"]`);
 const course = (lab: Lab) => lab.page.locator(".course");
 const openCard = (lab: Lab) => lab.page.locator('.app:has([data-place="gallery"][aria-current]) .course');
-const hash = (lab: Lab) => new URL(lab.page.url()).hash;
 
 test("the lab returns to its own run after the gallery, with all rules on", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
@@ -42,23 +41,6 @@ test("the note about a rule that is off has a button to switch it on", async ({ 
   await expect(notice(lab)).toContainText("same seed");
 });
 
-test("the lab returns to its own run after the tour, also on a later visit", async ({ lab, page }) => {
-  await lab.open({ seed: "2a", speed: "1" });
-  await lab.leader();
-  await lab.submit("set x 5");
-  await place(lab, "tour").click();
-  await expect(lab.nodes()).toHaveCount(1);
-  await letFramesPass(page, AUTOSAVE_FRAMES);
-  await loadAfresh(page, "./");
-  await expect(lab.nodes()).toHaveCount(5);
-  await expect(page.locator("[data-seed]")).toHaveText("2a");
-  await loadAfresh(page, "./#tour/leader/votes");
-  await expect(course(lab)).toHaveAttribute("data-stop", "votes");
-  await place(lab, "lab").click();
-  await expect(page.locator("[data-seed]")).toHaveText("2a");
-  await expect(course(lab)).toHaveCount(0);
-});
-
 test("the lab returns to a run that was started from a chapter's address", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
@@ -79,21 +61,6 @@ test("the lab returns to a run that was started from a chapter's address", async
   await expect(page.locator("[data-seed]")).toHaveText(seed);
 });
 
-test("a gallery card leads back to the stored run after a chapter's address", async ({ lab, page }) => {
-  await lab.open({ seed: "2a", speed: "1" });
-  await lab.leader();
-  await lab.submit("set x 5");
-  await expect.poll(() => page.evaluate(() => localStorage.getItem("raftarium.run"))).not.toBeNull();
-  await loadAfresh(page, "./#tour/leader/votes");
-  await expect(course(lab)).toHaveAttribute("data-stop", "votes");
-  await place(lab, "gallery").click();
-  await page.locator('[data-card="figure-8"]').click();
-  await expect(openCard(lab)).toBeVisible();
-  await place(lab, "lab").click();
-  await expect(openCard(lab)).toHaveCount(0);
-  await expect(page.locator("[data-seed]")).toHaveText("2a");
-});
-
 test("leaving the page removes the crash mark of a restored run at once", async ({ lab, page }) => {
   await lab.open();
   const mark = await page.evaluate(() => {
@@ -102,43 +69,6 @@ test("leaving the page removes the crash mark of a restored run at once", async 
     return localStorage.getItem("raftarium.trial");
   });
   expect(mark).toBeNull();
-});
-
-test("Back and Forward move through places, tour stops and gallery cards", async ({ lab, page }) => {
-  const shownHash = () => page.evaluate(() => location.hash);
-  await page.goto("about:blank");
-  await lab.open();
-  await place(lab, "tour").click();
-  await expect(course(lab)).toHaveAttribute("data-stop", "one");
-  await lab.nextStop();
-  const second = await shownHash();
-  await place(lab, "gallery").click();
-  await page.locator('[data-card="stale-read"]').click();
-  await expect(openCard(lab)).toBeVisible();
-
-  await travel(page, "back");
-  await expect(page.locator('[data-dialog="gallery"]')).toBeVisible();
-  await travel(page, "back");
-  await expect(page.locator("dialog[open]")).toHaveCount(0);
-  await expect.poll(shownHash).toBe(second);
-  await travel(page, "back");
-  await expect(course(lab)).toHaveAttribute("data-stop", "one");
-  await travel(page, "back");
-  await expect(course(lab)).toHaveCount(0);
-  await expect(lab.nodes()).toHaveCount(5);
-  await expect.poll(shownHash).toBe("");
-
-  await travel(page, "forward");
-  await expect(course(lab)).toHaveAttribute("data-stop", "one");
-  await travel(page, "forward");
-  await expect.poll(shownHash).toBe(second);
-  await travel(page, "forward");
-  await travel(page, "forward");
-  await expect(openCard(lab)).toBeVisible();
-  for (let steps = 0; steps < 4; steps++) await travel(page, "back");
-  await expect(lab.nodes()).toHaveCount(5);
-  await page.goBack();
-  expect(page.url()).toBe("about:blank");
 });
 
 test("Space pauses and resumes the run after a click on any control", async ({ lab, page }) => {
@@ -225,15 +155,6 @@ test("the number of nodes in the address takes precedence over a remembered run"
   await expect(notice(lab)).toHaveCount(0);
 });
 
-test("an unknown name in the address is reported", async ({ lab, page }) => {
-  for (const name of ["challenge/xyz", "tour/xyz", "xyz"]) {
-    await loadAfresh(page, `./#${name}`);
-    await expect(notice(lab)).toContainText(name);
-    await expect(app(lab)).toHaveAttribute("data-playing", "true");
-    await expect.poll(() => hash(lab)).toBe("");
-  }
-});
-
 test("adding and removing nodes leaves no empty branches behind", long, async ({ lab, page }) => {
   await lab.open({ speed: "1/50" });
   for (let presses = 0; presses < 4; presses++) await lab.command("more-nodes").click();
@@ -275,15 +196,4 @@ test("the two-leaders and split-vote commands play the run until the situation o
   await expect(app(lab)).toHaveAttribute("data-playing", "true");
   await expect(page.locator('[data-node]:is([data-role="candidate"], [data-role="pre-candidate"])')).toHaveCount(0);
   await expect(page.locator('[data-node][data-role="candidate"]')).not.toHaveCount(0, { timeout: 20_000 });
-});
-
-test("on a phone, the menu leads back from the gallery to the lab", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await lab.open({ seed: "2a", speed: "1" });
-  await lab.leader();
-  await page.goto("./#gallery/forgotten-vote");
-  await expect(page.locator(".course")).toContainText("A forgotten vote");
-  await lab.choose("lab");
-  await expect(page.locator(".course")).toHaveCount(0);
-  await expect.poll(() => hash(lab)).toBe("");
 });

@@ -52,6 +52,8 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     await look("verdict");
     await lab.command("rule-share").click();
     await loadAfresh(page, await page.locator("dialog[open] :is(input, textarea)").inputValue());
+    await expect(page.locator("[data-framed]")).toContainText("The paper’s rule would refuse");
+    await lab.command("close").click();
     await expect(page.locator("[data-rewritten]")).toContainText("Grant a vote");
     await lab.panel("rules");
     await expect(verdict(page)).toContainText("Your Raft loses a confirmed write.");

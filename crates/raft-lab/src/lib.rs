@@ -2,6 +2,9 @@
 //!
 //! Each group of modules imports only those below it. DESIGN.md describes them.
 
+// A visit to the page: the lab, with the address and the storage around it.
+pub mod visit;
+
 // The way in.
 pub mod actions;
 pub mod command;

@@ -53,9 +53,8 @@ pub struct SavedBranch {
     pub recording: Recording,
 }
 
-/// Writes the lab as text: the current branch, and as many of the most recently shown others as fit. While a lesson is
-/// open, writes the state before it. Returns `None` if the user had not used the lab before that, if the current branch
-/// is too long, or if it comes from a real cluster.
+/// Writes the lab as text: the current branch, and as many of the most recently shown others as fit. Returns `None` if
+/// the current branch is too long, or if it comes from a real cluster.
 pub(crate) fn write(
     Parts {
         history, playback, ..
@@ -63,23 +62,16 @@ pub(crate) fn write(
     started_at: u64,
     address: &str,
 ) -> Option<String> {
-    let (current, own) = history.own_branches()?;
-    let (speed, playing) = match history.is_in_lesson() {
-        true => playback.before_lesson(),
-        false => (
-            playback.speed(),
-            playback.playing() || playback.waits_for_reader(),
-        ),
-    };
-    let stored = history.branches().stored();
-    let mut branches: Vec<&Branch> = stored.filter(|branch| own.contains(&branch.id)).collect();
+    let (current, speed) = (history.branches().current(), playback.speed());
+    let playing = playback.playing() || playback.waits_for_reader();
+    let mut branches = Vec::from_iter(history.branches().all());
     sort_few(&mut branches, |branch| {
         Reverse((branch.id == current, branch.used(), branch.id))
     });
     let mut left = SAVED_CHARS_MAX;
     let mut chosen: Vec<(&Branch, String)> = Vec::new();
     for branch in branches {
-        let run = history.run_of(branch.id).filter(|run| !run.cluster().is_real());
+        let run = Some(branch.run().unwrap_or(history.run())).filter(|run| !run.cluster().is_real());
         let encoded = run.map(|run| run.recording().to_letters());
         if let Some(encoded) = encoded.filter(|encoded| encoded.len() <= left) {
             left -= encoded.len();
@@ -88,7 +80,7 @@ pub(crate) fn write(
     }
     sort_few(&mut chosen, |(branch, _)| branch.id);
     let position_of = |id: BranchId| chosen.iter().position(|(branch, _)| branch.id == id);
-    let (here, cluster) = (position_of(current)?, history.run_of(current)?.cluster());
+    let (here, cluster) = (position_of(current)?, history.cluster());
     let event = cluster.journal().end().0.checked_sub(1);
     let event = event.map_or_else(|| "-".to_owned(), |event| event.to_string());
     let (at, playing) = (cluster.now().0, u8::from(playing));
@@ -348,19 +340,6 @@ mod tests {
         back.switch_back();
         lab.switch_back();
         assert_eq!(back.cluster().fingerprint(), lab.cluster().fingerprint());
-    }
-
-    #[test]
-    fn saved_lab_does_not_contain_the_open_chapter() {
-        let mut lab = lab();
-        let text = lab.to_saved(1, "");
-        lab.begin_chapter(tour::chapter(0).unwrap(), Some(0), 0);
-        assert_eq!(lab.to_saved(1, ""), text);
-        lab.change(|parts, _| parts.history.leave_lesson());
-        assert_ne!(lab.to_saved(1, ""), text, "it was taken over");
-        let mut unused = Lab::new(Settings::plain(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
-        unused.begin_chapter(tour::chapter(0).unwrap(), Some(0), 0);
-        assert_eq!(unused.to_saved(1, ""), None);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use raft_lab::modes::chapter::tour;
 use raft_lessons::{Caption, Guide, Lesson, LessonLink, Progress, Verdict};
 use raftarium_web::features::embed::lesson::{has_ended, needs_client};
 use raftarium_web::features::tour::texts as words;
-use raftarium_web::i18n::{self, Text, language};
+use raftarium_web::i18n::{Text, language};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -115,7 +115,7 @@ impl LessonState {
         let shown = challenge.hints.iter().take(hints).filter(|_| !is_solved);
         Self {
             result: match (verdict, game.loss()) {
-                (Verdict::Solved { moves, .. }, _) => i18n::solved(moves, challenge.par),
+                (Verdict::Solved { moves, .. }, _) => raft_lab::texts::solved(moves, challenge.par),
                 (_, Some(loss)) => loss.to_string(),
                 (_, None) => at.news.clone().unwrap_or_default(),
             },

@@ -14,16 +14,16 @@ use crate::names::{node, nodes};
 use crate::state::{NodeState, State};
 use raft_lab::actions::client;
 use raft_lab::actions::scene::play_scene;
-use raft_lab::modes::given;
+use raft_lab::modes::place::LogsPlace;
 use raft_lab::playback::clock::Speed;
 use raft_lab::topology::recipient::Recipient;
+use raft_lab::visit::start::parse_seed;
 use raft_lab::{Lab, Selection};
 use raft_sim::link::Link;
 use raft_sim::{
     Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, Settings, letter, text_file,
 };
 use raftarium_web::features::embed::lesson::is_hands_on;
-use raftarium_web::features::runs::start::parse_seed;
 use raftarium_web::i18n::{self, Language, set_language};
 use raftarium_web::stage::Stage;
 use raftarium_web::stage::layout::Insets;
@@ -119,8 +119,10 @@ impl Cluster {
             .trim();
         let (recording, event) = if recording.trim_start().starts_with('{') {
             (Recording::from_json(recording).map_err(error)?, None)
-        } else if let Some(table) = given::from_fragment(fragment) {
-            let table = table.map_err(|why| error(why.sentence(i18n::language())))?;
+        } else if let Some(table) = LogsPlace::parse(fragment).filter(|logs| !logs.rows.is_empty()) {
+            let table = table
+                .table()
+                .map_err(|why| error(why.sentence(i18n::language())))?;
             (table.start().recording(), None)
         } else if let Some(begun) = lesson::follow(fragment, &mut self.lab) {
             self.begin_again();

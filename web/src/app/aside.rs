@@ -5,7 +5,6 @@ use crate::app::{App, Msg};
 use crate::features::branches::state as branches;
 use crate::features::challenges::{task, texts::TASK};
 use crate::features::command_button::CommandButton;
-use crate::features::given::texts::LOGS;
 use crate::features::inspector::content::Inspector;
 use crate::features::inspector::view::{InspectorPanel, title};
 use crate::features::invariants::view::{
@@ -39,9 +38,9 @@ impl App {
         match open {
             Panel::Inspector => html! { <>
                 { branches::elsewhere(page) }
-                { task::latest_hint(page, &self.lessons.tour.onpress()) }
-                { self.panels.why.view(&self.lab) }
-                if self.lab.selected().cause().why.is_none() || *self.shown.inspector != Inspector::Nothing {
+                { task::latest_hint(page, &self.tour.onpress()) }
+                { self.panels.why.view(&self.visit.lab) }
+                if self.visit.lab.selected().cause().why.is_none() || *self.shown.inspector != Inspector::Nothing {
                     <InspectorPanel view={self.shown.inspector.clone()} facts={self.shown.facts} {oncommand}
                                     onact={page.on(Request::Act)} {onseek} onask={page.on(Request::Ask)} />
                 }
@@ -56,30 +55,29 @@ impl App {
                 &link.callback(Msg::Settings),
                 &link.callback(Msg::Preferences),
             ),
-            Panel::Logs => self.panels.logs.view(&self.lab, &link.callback(Msg::Given)),
             Panel::Rules => self.panels.rules.view(page),
             Panel::Legend => html! { <Legend /> },
-            Panel::Task => task::view(page, &self.lessons.tour.onpress()),
+            Panel::Task => task::view(page, &self.tour.onpress()),
             Panel::Feed | Panel::Spacetime => Html::default(),
         }
     }
 
     /// Returns the title of the inspector. An open explanation takes precedence over the selection.
     fn inspector_title(&self) -> String {
-        match self.lab.selected().cause().why {
+        match self.visit.lab.selected().cause().why {
             Some(_) => why_texts::WHY_TITLE.to_owned(),
             None => title(&self.shown.inspector),
         }
     }
 
     fn has_inspector_content(&self) -> bool {
-        *self.shown.inspector != Inspector::Nothing || self.lab.selected().cause().why.is_some()
+        *self.shown.inspector != Inspector::Nothing || self.visit.lab.selected().cause().why.is_some()
     }
 
     /// Returns `true` if a panel has no control. It must then take the focus itself, so that keys can scroll it.
     fn has_only_text(&self, open: Panel) -> bool {
         match (open, &*self.shown.inspector) {
-            (Panel::Inspector, _) if self.lab.selected().cause().why.is_some() => false,
+            (Panel::Inspector, _) if self.visit.lab.selected().cause().why.is_some() => false,
             (Panel::Invariants | Panel::Legend, _) | (Panel::Inspector, Inspector::Nothing) => true,
             (Panel::Metrics, _) => !self.shown.facts.has_metrics,
             (Panel::Inspector, Inspector::Entry(card)) => card.rows.iter().all(|row| row.why.is_none()),
@@ -88,28 +86,37 @@ impl App {
         }
     }
 
+    /// Returns `true` if the user has asked for a panel, which then takes the place of the editor.
+    pub(super) fn has_panel(&self) -> bool {
+        match self.visit.layout.compact {
+            true => self.visit.layout.sheet.is_some(),
+            false => self.visit.layout.tab != Panel::Feed,
+        }
+    }
+
     pub(super) fn aside(&self, ctx: &Context<Self>) -> Html {
         // The tour uses the whole window, unless the user asks for the legend or the settings.
-        let is_hidden =
-            self.lab.is_in_chapter() && !matches!(self.layout.tab, Panel::Legend | Panel::Settings);
+        let is_hidden = self.visit.lab.is_in_chapter()
+            && !matches!(self.visit.layout.tab, Panel::Legend | Panel::Settings)
+            || self.is_editing() && !self.has_panel();
         html! {
-            if !is_hidden { <aside class="aside">{ self.panel_view(ctx, self.layout.tab) }</aside> }
+            if !is_hidden { <aside class="aside">{ self.panel_view(ctx, self.visit.layout.tab) }</aside> }
         }
     }
 
     pub(super) fn sheet_view(&self, ctx: &Context<Self>) -> Html {
         html! {
-            if let Some(open) = self.layout.sheet { <section class="sheet" data-sheet="">{ self.panel_view(ctx, open) }</section> }
+            if let Some(open) = self.visit.layout.sheet { <section class="sheet" data-sheet="">{ self.panel_view(ctx, open) }</section> }
         }
     }
 
     fn panel_view(&self, ctx: &Context<Self>, open: Panel) -> Html {
         let (is_alone, heading) = match open {
-            Panel::Legend => (true, legend_texts::LEGEND_TITLE),
-            Panel::Logs => (self.layout.compact, LOGS),
+            Panel::Legend => (true, legend_texts::LEGEND_TITLE.into()),
+            Panel::Inspector if self.is_editing() => (true, self.inspector_title()),
             _ => (
-                open == Panel::Settings && self.lab.is_in_chapter(),
-                Command::Settings.label(),
+                open == Panel::Settings && self.visit.lab.is_in_chapter(),
+                Command::Settings.label().into(),
             ),
         };
         // On a phone, the sheet covers the caption.
@@ -117,12 +124,12 @@ impl App {
             .shown
             .caption
             .line
-            .filter(|_| self.has_corner_panel() && !self.lab.is_in_lesson());
+            .filter(|_| self.has_corner_panel() && !self.visit.lab.is_in_lesson());
         html! {
             <section class="panel">
                 <header class="panel-head">
-                    if is_alone { <h2>{ heading.now() }</h2> } else { { self.tabs(ctx, open) } }
-                    if is_alone || self.layout.compact {
+                    if is_alone { <h2>{ heading }</h2> } else { { self.tabs(ctx, open) } }
+                    if is_alone || self.visit.layout.compact || self.is_editing() {
                         <button type="button" class="button bare" data-command="close-panel" aria-label={i18n::CLOSE.now()}
                                 onclick={panel(ctx).reform(|_| side_panel::Msg::Close)}>{ Icon::Close.html() }</button>
                     }
@@ -168,8 +175,7 @@ impl App {
         };
         html! {
             <div class="tabs">
-                if self.has_task() && !self.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
-                if !self.layout.compact && (open == Panel::Logs || self.shown.facts.has_given_logs) { { tab("tab-logs", Panel::Logs, LOGS.into()) } }
+                if self.has_task() && !self.visit.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
                 { tab("tab-rules", Panel::Rules, Command::Rules.label().into()) }
                 if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
@@ -191,7 +197,7 @@ impl App {
             true => ("sheet-inspector", Panel::Inspector, self.inspector_title()),
             false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
         };
-        let shows_message_commands = self.shown.facts.message && self.layout.sheet.is_none();
+        let shows_message_commands = self.shown.facts.message && self.visit.layout.sheet.is_none();
         let commands = Command::FOR_MESSAGE
             .into_iter()
             .filter(|command| shows_message_commands && *command != Command::DelayMessageMore);
@@ -200,7 +206,7 @@ impl App {
                 { for commands.map(|command| html! {
                     <CommandButton {command} facts={self.shown.facts} class="large" onclick={self.page(ctx).on(Request::Command)} />
                 }) }
-                <button type="button" class="button large" data-command={name} aria-expanded={if self.layout.shows(to) { "true" } else { "false" }}
+                <button type="button" class="button large" data-command={name} aria-expanded={if self.visit.layout.shows(to) { "true" } else { "false" }}
                         onclick={panel(ctx).reform(move |_| side_panel::Msg::Sheet(to))}>
                     if self.shown.invariants.broken() > 0 { { status_icon(true) } }
                     { label }

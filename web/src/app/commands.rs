@@ -1,8 +1,8 @@
 //! Runs commands. Those that need more than the lab go to their feature.
 
 use crate::app::{App, Msg};
-use crate::browser::address;
-use crate::features::layout::{Overlay, Panel};
+use crate::features::given::state as given;
+use crate::features::layout::{FullPage, Overlay, Panel, StripOf};
 use crate::features::members::state as members;
 use crate::features::menu::state as menu;
 use crate::features::metrics::state as metrics;
@@ -10,32 +10,35 @@ use crate::features::present::state as present;
 use crate::features::request::{Reply, Request};
 use crate::features::share::moments::{self, Annotation};
 use crate::features::timeline::state as timeline;
-use crate::features::tour::state as tour;
-use crate::features::tour::view::Press;
 use crate::features::why::state as why;
 use crate::features::{opening, preferences, side_panel};
 use crate::i18n::{Language, language};
-use raft_lab::Selection;
 use raft_lab::command::Command;
+use raft_lab::modes::presentation::Section;
+use raft_lab::narration::notices::Notice;
 use raft_lab::playback::clock::Speed;
+use raft_lab::visit::Visit;
+use raft_lab::visit::share::Subject;
+use raft_lab::{Lab, Selection};
 
 impl App {
     /// Runs a command, or shows the reason if it is not allowed.
     pub(super) fn command(&mut self, command: Command) -> Reply {
         self.controls.popovers.close_menu();
-        let facts = self.lab.facts();
+        let facts = self.visit.lab.facts();
         if let Some(why) = command.refusal(&facts) {
-            self.lab.notify(why);
+            self.visit.lab.notify(why);
             return Reply::RENDER;
         }
         if command.entry().needs_full_page {
-            opening::end(&mut self.lab);
+            self.visit.lab.end_opening();
         }
         if command == Command::Play && facts.lost {
-            self.press(Press::TryAgain)
-        } else if let Some(reply) = opening::step(command, &mut self.lab) {
+            self.visit.lab.try_again();
+            Reply::RENDER
+        } else if let Some(reply) = opening::step(command, &mut self.visit.lab) {
             reply
-        } else if !command.run(&mut self.lab) {
+        } else if !command.run(&mut self.visit.lab) {
             self.page_command(command)
         } else if command.changes_run() {
             Request::RunChanged.into()
@@ -48,9 +51,9 @@ impl App {
     fn page_command(&mut self, command: Command) -> Reply {
         let clickable = self.is_interactive() && !self.preferences.table;
         let Self {
-            lab,
-            runs,
-            layout,
+            visit: Visit {
+                lab, runs, layout, ..
+            },
             controls,
             stage,
             ..
@@ -67,34 +70,23 @@ impl App {
             }
             Command::Scene(scene) => return controls.scenes.play(scene, lab, runs, stage),
             Command::Write => controls.form.focus(),
-            Command::EditLogs => return self.panels.logs.edit(lab, runs),
-            Command::BackToTable => {
-                lab.back_to_table();
-                return Reply::from(Request::Show(Panel::Logs)).and(Request::RunChanged);
-            }
-            Command::NewSeed => return runs.reseed(lab),
+            Command::EditLogs => return given::edit(lab).into(),
+            Command::BackToTable => return given::back_to_table(lab),
+            Command::NewSeed => runs.reseed(lab),
             // Inside a lesson, a reset restarts the lesson.
-            Command::Reset if lab.is_in_lesson() => return self.press(Press::TryAgain),
-            Command::Reset => {
-                lab.reset();
-                runs.after_new_run(lab);
-                return Request::RunChanged.into();
-            }
+            Command::Reset if lab.is_in_lesson() => lab.try_again(),
+            Command::Reset => runs.replace(lab, Lab::reset),
             Command::PreviousBranch => {
                 controls.scenes.go_back(lab);
                 return Request::RunChanged.into();
             }
-            Command::StartFresh => runs.start_fresh(lab),
-            Command::CopyLink
-            | Command::CopyEmbed
-            | Command::Save
-            | Command::SaveTest
-            | Command::SaveSvg
-            | Command::SavePng
-            | Command::SaveClip => {
+            Command::StartFresh => self.visit.start_fresh(),
+            Command::CopyLink => self.report(self.sharing.export.copy_link(self.subject(), &self.visit)),
+            Command::CopyEmbed => self.report(self.sharing.export.copy_embed(&self.visit)),
+            Command::Save | Command::SaveTest | Command::SaveSvg | Command::SavePng | Command::SaveClip => {
                 self.sharing
                     .export
-                    .command(command, lab, &self.runs, stage, self.preferences.motion);
+                    .command(command, lab, stage, self.preferences.motion);
             }
             Command::KeepMoment => return moments::update(Annotation::KeepMoment, lab),
             Command::SaveMetrics => return metrics::download(lab).into(),
@@ -107,21 +99,15 @@ impl App {
             }
             Command::Settings => layout.show(Panel::Settings),
             Command::Rules => layout.show(Panel::Rules),
-            Command::Summary => return self.panels.strip.summarise(lab),
+            Command::Summary => layout.full_page = Some(FullPage::Strip(StripOf::Run)),
             Command::Metrics => layout.toggle(Panel::Metrics),
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),
             Command::RecentRuns => return open(Overlay::Recent),
-            Command::Share
-                if lab.presentation().shares_address || address::names_history(&address::fragment()) =>
-            {
-                return Request::Command(Command::CopyLink).into();
-            }
             Command::Share => return open(Overlay::Share),
             Command::Find => return open(Overlay::Find),
             Command::Keys => return open(Overlay::Keys),
             Command::Menu => return open(Overlay::Menu),
-            Command::Challenges => return open(Overlay::Challenges),
             Command::Palette => return open(Overlay::Palette),
             Command::Theme => self
                 .preferences
@@ -138,10 +124,12 @@ impl App {
             }
             Command::Slides => return present::toggle(lab, layout),
             Command::UpdatePage => menu::update_page(),
-            Command::Lab => return self.press(Press::Lab),
-            Command::Tour => return self.press(Press::Chapters),
-            Command::Glossary => return self.press(Press::Glossary(None)),
-            Command::Gallery => return self.lessons.gallery.show(None, lab, runs),
+            Command::Tour => return open(Overlay::Chapters),
+            Command::Lab => self.visit.open(Section::Lab),
+            Command::Gallery => self.visit.open(Section::Gallery),
+            Command::Logs => self.visit.open(Section::Logs),
+            Command::Challenges => self.visit.open(Section::Challenge),
+            Command::Glossary => return open(Overlay::Glossary(None)),
             Command::Why => {
                 if let Some(question) = why::question(lab, self.shown.caption.event) {
                     return Request::Ask(question).into();
@@ -158,19 +146,31 @@ impl App {
         Reply::RENDER
     }
 
-    pub(super) fn press(&mut self, press: Press) -> Reply {
-        self.lessons.tour.update(
-            tour::Msg::Press(press),
-            &mut self.lab,
-            &mut self.runs,
-            self.layout.overlay.is_some(),
-        )
+    /// Returns what *Share* offers first.
+    pub(super) fn subject(&self) -> Subject<'_> {
+        self.visit
+            .subject(self.panels.rules.verdict(&self.visit.lab, &self.visit.layout))
+    }
+
+    pub(super) fn report(&mut self, result: Result<(), Notice>) {
+        if let Err(notice) = result {
+            self.visit.lab.set_notice(Some(notice));
+        }
     }
 
     /// Selects the next or the previous message in flight, and gives it the focus.
     fn select_message(&mut self, next: bool) {
-        if let Some(name) = self.lab.selected().next_message(self.lab.cluster(), next) {
-            side_panel::select(Some(Selection::Message(name)), &mut self.lab, &mut self.layout);
+        if let Some(name) = self
+            .visit
+            .lab
+            .selected()
+            .next_message(self.visit.lab.cluster(), next)
+        {
+            side_panel::select(
+                Some(Selection::Message(name)),
+                &mut self.visit.lab,
+                &mut self.visit.layout,
+            );
             self.paint(false);
             self.stage.focus_message(name);
         }
@@ -178,15 +178,15 @@ impl App {
 
     /// Closes the innermost thing that is open.
     fn escape(&mut self) -> Reply {
-        if self.layout.slides {
-            return present::toggle(&mut self.lab, &mut self.layout);
+        if self.visit.layout.slides {
+            return present::toggle(&mut self.visit.lab, &mut self.visit.layout);
         }
-        if self.lab.selected().cause().why.is_some() && self.layout.shows(Panel::Inspector) {
+        if self.visit.lab.selected().cause().why.is_some() && self.visit.layout.shows(Panel::Inspector) {
             return self.handle(Msg::Why(why::Msg::Close));
         }
         self.dismiss();
-        self.lab.pick(None, false);
-        if self.layout.sheet.take().is_none() && self.lab.stop_comparing() {
+        self.visit.lab.pick(None, false);
+        if self.visit.layout.sheet.take().is_none() && self.visit.lab.stop_comparing() {
             return Reply::RENDER;
         }
         Request::Select(None).into()

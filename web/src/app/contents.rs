@@ -13,12 +13,12 @@ use raft_lab::command::Command;
 impl App {
     /// Returns the names of the parts that are rendered, separated by spaces.
     pub(super) fn contents(&self) -> String {
-        let (layout, shown) = (&self.layout, &self.shown);
+        let (layout, shown) = (&self.visit.layout, &self.shown);
         let is_full_page = self.embed.is_none() && !layout.slides && !self.is_newcomer();
         let sheet = layout.sheet.filter(|_| is_full_page && layout.compact);
         let notice = shown.notice.as_ref().filter(|_| is_full_page);
         let has_hint = is_full_page && !layout.compact && self.scene_hint().is_some();
-        let has_answer = self.lab.selected().cause().why.is_some();
+        let has_answer = self.visit.lab.selected().cause().why.is_some();
         let has_challenge = matches!(shown.lesson, Some(LessonPanel::Challenge(_)));
         let has_switch = self.has_writing_switch() && Command::KeepWriting.refusal(&shown.facts).is_none();
         let parts = [
@@ -29,12 +29,12 @@ impl App {
             ("comparison", self.controls.comparison.is_open()),
             (
                 "link-challenge",
-                has_challenge && challenge::prefers_links(&self.lab),
+                has_challenge && challenge::prefers_links(&self.visit.lab),
             ),
-            ("logs-sheet", sheet == Some(Panel::Logs)),
+            ("editor", self.is_editing()),
             (
                 "many-nodes",
-                self.lab.cluster().nodes() as usize >= CROWDED_NODE_COUNT,
+                self.visit.lab.cluster().nodes() as usize >= CROWDED_NODE_COUNT,
             ),
             ("mistake", notice.is_some_and(|notice| notice.is_error)),
             ("notice", notice.is_some() || has_hint),

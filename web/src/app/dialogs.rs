@@ -1,9 +1,11 @@
-//! Renders the open dialog.
+//! Renders what covers the stage: the open dialog, and the page that fills the window.
 
 use crate::app::{App, Msg};
 use crate::features::actions::sides::proposed_side;
+use crate::features::autosave;
 use crate::features::challenges::state as challenges;
-use crate::features::layout::Overlay;
+use crate::features::gallery::state as gallery;
+use crate::features::layout::{FullPage, Overlay};
 use crate::features::members::state as members;
 use crate::features::menu::list::Menu;
 use crate::features::menu::palette::Palette;
@@ -18,6 +20,7 @@ use crate::features::share::moments;
 use crate::features::share::texts as share_texts;
 use crate::features::share::view::share;
 use crate::features::strip::state as strip;
+use crate::features::tour::chapters::chapters;
 use crate::features::tour::glossary::glossary;
 use crate::features::tour::lesson::errors_view;
 use crate::features::tour::recap::recap;
@@ -31,7 +34,7 @@ use yew::prelude::*;
 
 impl App {
     pub(super) fn overlay_view(&self, ctx: &Context<Self>) -> Html {
-        let overlay = self.layout.overlay.as_ref();
+        let overlay = self.visit.layout.overlay.as_ref();
         overlay.map_or_else(Html::default, |overlay| self.open_overlay(ctx, overlay))
     }
 
@@ -53,18 +56,11 @@ impl App {
                 });
                 html! { <Find search={self.panels.search.clone()} deviations={self.shown.invariants.deviations.clone()} {onclose} {onopen} /> }
             }
-            Overlay::Strip => self.panels.strip.view(page, &link.callback(Msg::Strip)),
-            Overlay::Share => {
-                let branches = self.lab.branches();
-                let branch = branches.name(branches.current());
-                share(
-                    self.shown.facts,
-                    &branch,
-                    moments::annotations_view(page, &self.sharing.export.onannotation()),
-                    onclose,
-                    &onchoose,
-                )
-            }
+            Overlay::Share => share(
+                page,
+                self.subject(),
+                moments::annotations_view(page, &self.sharing.export.onannotation()),
+            ),
             Overlay::Link(address) => html! {
                 <CopyDialog text={address.clone()} title={i18n::LINK_TITLE.now()} field={i18n::LINK_FIELD.now()} {onclose} />
             },
@@ -72,7 +68,7 @@ impl App {
                 <CopyDialog text={code.clone()} title={share_texts::EMBED_TITLE.now()} field={share_texts::EMBED_FIELD.now()} {onclose} />
             },
             Overlay::Menu => html! {
-                <Menu compact={self.layout.compact} seed={self.shown.seed} facts={self.shown.facts} {onclose}
+                <Menu compact={self.visit.layout.compact} seed={self.shown.seed} facts={self.shown.facts} {onclose}
                       onsize={link.callback(|nodes| Msg::Settings(settings::Msg::Begin(|settings, nodes| settings.nodes = nodes, nodes)))} {onchoose} />
             },
             Overlay::Palette => html! {
@@ -86,26 +82,45 @@ impl App {
                 </Keys>
             },
             Overlay::Partition => {
-                let cluster = self.lab.cluster();
+                let cluster = self.visit.lab.cluster();
                 let group = proposed_side(&cluster.node_ids().collect::<Vec<_>>(), cluster.leader());
                 html! { <Partition nodes={self.shown.facts.nodes} {group} {onclose} onapply={page.on(Request::Partition)} /> }
             }
             Overlay::Scenes => scenes::dialog(page),
             Overlay::Members => members::dialog(page, &link.callback(Msg::Members)),
             Overlay::Branches => self.controls.comparison.dialog(page),
-            Overlay::Recent => self.runs.autosave.view(page),
+            Overlay::Recent => autosave::dialog(page, &self.visit, &link.callback(Msg::Recent)),
             Overlay::LessonErrors(faults) => errors_view(faults, onclose),
-            Overlay::Chapters => self.lessons.tour.chapters_view(page),
-            Overlay::Recap => recap(rules::invitation(), &self.lessons.tour.onpress(), onclose),
-            Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
-            Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
-            Overlay::Gallery(name) => self
-                .lessons
-                .gallery
-                .dialog(page, name.as_deref(), rules::invitation()),
-            Overlay::Trace(trace, labels) => {
-                html! { <TracePage trace={trace.clone()} labels={labels.clone()} {onclose} /> }
-            }
+            Overlay::Chapters => chapters(
+                self.visit.last_step(),
+                page.lab.is_in_chapter(),
+                &self.tour.onpress(),
+                onclose,
+            ),
+            Overlay::Recap => recap(rules::invitation(), &self.tour.onpress(), onclose),
+            Overlay::Glossary(word) => glossary(*word, &self.tour.onpress(), onclose),
+            Overlay::Card => gallery::dialog(page, link.callback(Msg::Gallery)).unwrap_or_default(),
         }
+    }
+
+    pub(super) fn full_page_view(&self, ctx: &Context<Self>) -> Option<Html> {
+        let (page, link, strip) = (&self.page(ctx), ctx.link(), &self.panels.strip);
+        Some(match self.visit.layout.full_page.as_ref()? {
+            FullPage::Cards => gallery::list(
+                page,
+                &self.visit.cards,
+                rules::invitation(),
+                link.callback(Msg::Gallery),
+            ),
+            FullPage::Challenges => challenges::list(page, self.visit.host(), &self.tour.onpress()),
+            FullPage::Strip(_) => {
+                let remark = self.panels.rules.remark_for(page.lab, strip.strip()?);
+                strip.view(page, remark.unwrap_or_default(), &link.callback(Msg::Strip))
+            }
+            FullPage::Trace => {
+                let (trace, labels) = self.panels.trace.clone()?;
+                html! { <TracePage {trace} {labels} onclose={page.onleave()} /> }
+            }
+        })
     }
 }

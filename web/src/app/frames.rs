@@ -55,15 +55,15 @@ impl App {
             .last_frame
             .replace(millis)
             .map_or(0.0, |last| millis - last);
-        let was_playing = self.lab.playing();
-        if !self.layout.is_covered() {
+        let was_playing = self.visit.lab.playing();
+        if !self.visit.layout.is_covered() && !self.visit.is_starting() {
             #[allow(
                 clippy::cast_possible_truncation,
                 clippy::cast_sign_loss,
                 reason = "the clock clamps it"
             )]
             let micros = (elapsed.max(0.0) * 1_000.0) as u64;
-            self.lab.frame(micros);
+            self.visit.lab.frame(micros);
         }
         let updates_clock = millis - self.frames.last_clock >= CLOCK_MILLIS;
         if updates_clock {
@@ -74,25 +74,25 @@ impl App {
         self.listeners.focus.restore();
         self.sharing
             .export
-            .record_frame(millis, &self.lab, &self.stage, self.preferences.motion);
-        if !self.lab.playing() || self.layout.is_covered() {
+            .record_frame(millis, &self.visit.lab, &self.stage, self.preferences.motion);
+        if !self.visit.lab.playing() || self.visit.layout.is_covered() {
             self.run_frames();
         }
         // `true` if the run was paused during this frame, for example by a lesson. The address and the panels
         // are then updated immediately, because there may be no later frame.
-        let held = was_playing && !self.lab.playing();
-        if held {
-            self.runs.save_progress(&self.lab);
-        }
+        let held = was_playing && !self.visit.lab.playing();
         // Elections and commits must appear on the stage and in the caption in the same frame.
         let moment = self.stage.take_pulse();
         if !held && !moment && millis - self.frames.last_panels < PANELS_MILLIS {
             return false;
         }
         self.frames.last_panels = millis;
+        self.visit.follow();
         let changed = self.refresh();
         if !changed {
-            self.frames.head.update_aria(self.lab.now(), self.lab.end());
+            self.frames
+                .head
+                .update_aria(self.visit.lab.now(), self.visit.lab.end());
         }
         changed
     }
@@ -100,7 +100,7 @@ impl App {
     /// Requests frames while something moves and the page is visible.
     pub(super) fn run_frames(&mut self) {
         let in_view = self.embed.as_ref().is_none_or(|embedded| embedded.in_view);
-        let is_time_passing = self.lab.playing() && !self.layout.is_covered();
+        let is_time_passing = self.visit.lab.playing() && !self.visit.layout.is_covered();
         let runs = (is_time_passing || self.stage.moves()) && self.frames.visible && in_view;
         if !runs {
             self.frames.last_frame = None;
@@ -113,30 +113,34 @@ impl App {
 
     /// Paints the stage and the timeline's cursor, and the displayed time if `updates_clock` is set.
     pub(super) fn paint(&mut self, updates_clock: bool) {
-        let mut scene = Scene::of(&self.lab, self.preferences.motion);
-        if !self.layout.is_printing {
-            scene.emphasise(&self.shown.caption.about, &self.lab);
+        let mut scene = Scene::of(&self.visit.lab, self.preferences.motion);
+        if !self.visit.layout.is_printing {
+            scene.emphasise(&self.shown.caption.about, &self.visit.lab);
         }
         self.stage
             .set_reduced_motion(self.preferences.motion == Motion::Stepped);
-        self.stage.look(if self.layout.is_printing {
+        self.stage.look(if self.visit.layout.is_printing {
             Focus::default()
         } else {
-            self.lab.focus()
+            self.visit.lab.focus()
         });
-        let here = self.lab.history().side() == raft_lab::history::compare::Side::Current;
+        let here = self.visit.lab.history().side() == raft_lab::history::compare::Side::Current;
         self.stage.paint(
-            self.lab.cluster(),
+            self.visit.lab.cluster(),
             &scene,
-            self.lab.selection().filter(|_| here),
-            self.lab.history().wall(),
+            self.visit.lab.selection().filter(|_| here),
+            self.visit.lab.history().wall(),
         );
-        self.controls.comparison.paint(&self.lab, self.preferences.motion);
-        self.frames
-            .head
-            .place(self.lab.now(), self.lab.end(), self.shown.timeline.shown);
+        self.controls
+            .comparison
+            .paint(&self.visit.lab, self.preferences.motion);
+        self.frames.head.place(
+            self.visit.lab.now(),
+            self.visit.lab.end(),
+            self.shown.timeline.shown,
+        );
         if updates_clock {
-            self.frames.head.show_time(self.lab.now());
+            self.frames.head.show_time(self.visit.lab.now());
         }
     }
 }

@@ -51,18 +51,22 @@ impl App {
         match action {
             Action::Swallow => Reply::NOTHING,
             Action::Request(request) => request.into(),
-            Action::Press(press) => self.handle(Msg::Tour(tour::Msg::Press(press))),
-            Action::Popover(msg) => self.controls.popovers.update(msg, &mut self.lab, &self.layout),
+            Action::Press(press) => self.handle(Msg::Tour(press)),
+            Action::Popover(msg) => {
+                self.controls
+                    .popovers
+                    .update(msg, &mut self.visit.lab, &self.visit.layout)
+            }
             Action::Diagram => {
-                self.panels.diagram.key(&key, &mut self.lab);
+                self.panels.diagram.key(&key, &mut self.visit.lab);
                 Reply::RENDER
             }
             Action::Click(what) => {
                 self.panels.logs.wants_focus = matches!(what, Target::Proof(_));
                 let newcomer = self.is_newcomer();
-                pointer::click(what, &mut self.lab, newcomer)
+                pointer::click(what, &mut self.visit.lab, newcomer)
             }
-            Action::More(what) => pointer::more(what, &self.lab),
+            Action::More(what) => pointer::more(what, &self.visit.lab),
             Action::Rove(from) => {
                 self.stage.rove(&from, &key);
                 Reply::NOTHING
@@ -77,9 +81,9 @@ impl App {
 
     /// Leaves a text field, or a dialog that is not drawn yet. Once it is drawn, a dialog handles Escape itself.
     fn leave(&self, event: &KeyboardEvent) -> Reply {
-        if self.layout.overlay.is_some() {
+        if self.visit.layout.overlay.is_some() {
             if !browser::has_dialog() {
-                return Request::CancelOverlay.into();
+                return Request::CloseOverlay.into();
             }
         } else if let Some(field) = target(event).filter(|_| within(event, TEXT_INPUTS)) {
             let _ = field.unchecked_ref::<HtmlElement>().blur();
@@ -89,13 +93,13 @@ impl App {
 
     fn action(&self, event: &KeyboardEvent) -> Option<Action> {
         let key = event.key();
-        if self.layout.overlay.is_some() {
+        if self.visit.layout.overlay.is_some() || self.visit.layout.full_page.is_some() {
             None
         } else if event.ctrl_key() || event.meta_key() || event.alt_key() {
             self.chord(event, &key)
         } else if self.embed.is_some() {
             self.embed_key(event, &key)
-        } else if self.layout.slides {
+        } else if self.visit.layout.slides {
             self.slides_key(event, &key)
         } else {
             self.page_key(event, &key)
@@ -105,21 +109,21 @@ impl App {
     /// Handles a key with Control or Command, which works even in text fields. Like the functions below,
     /// returns `None` if the key is left to the browser.
     fn chord(&self, event: &KeyboardEvent, key: &str) -> Option<Action> {
-        if event.alt_key() || self.embed.is_some() || self.layout.slides {
+        if event.alt_key() || self.embed.is_some() || self.visit.layout.slides {
             return None;
         }
         let command = Command::of_key(
             &format!("{CTRL_PREFIX}{}", key.to_ascii_lowercase()),
             true,
-            &self.lab.facts(),
+            &self.visit.lab.facts(),
         )?;
         Some(Action::Request(Request::Command(command)))
     }
 
     fn shortcut(&self, key: &str, allows: fn(Command) -> bool) -> Option<Action> {
         let facts = Facts {
-            slides: self.layout.slides,
-            ..self.lab.facts()
+            slides: self.visit.layout.slides,
+            ..self.visit.lab.facts()
         };
         let command = Command::of_key(key, self.preferences.single_keys, &facts)?;
         allows(command).then(|| Action::Request(Request::Command(command)))
@@ -133,7 +137,7 @@ impl App {
             return None;
         }
         let has_panel = self.embed.as_ref().is_some_and(|embedded| embedded.controls);
-        let press = tour::key(key, &self.lab).filter(|_| has_panel);
+        let press = tour::key(key, &self.visit.lab).filter(|_| has_panel);
         (press.map(Action::Press))
             // The frame keeps the run that the host page chose, with the same event numbers.
             .or_else(|| self.shortcut(key, Command::is_playback))
@@ -145,7 +149,7 @@ impl App {
         if within(event, TEXT_INPUTS) || presses_control(event, key) {
             return None;
         }
-        tour::key(key, &self.lab)
+        tour::key(key, &self.visit.lab)
             .map(Action::Press)
             .or_else(|| self.shortcut(key, present::allows))
     }
@@ -161,7 +165,11 @@ impl App {
             return Some(action);
         }
         let single_keys = self.preferences.single_keys;
-        if let Some(msg) = self.controls.popovers.menu_shortcut(key, single_keys, &self.lab) {
+        if let Some(msg) = self
+            .controls
+            .popovers
+            .menu_shortcut(key, single_keys, &self.visit.lab)
+        {
             return Some(Action::Popover(msg));
         }
         let moves = matches!(
@@ -171,8 +179,8 @@ impl App {
         if (moves && within(event, ARROW_KEY_CONTROLS)) || presses_control(event, key) {
             return None;
         }
-        let node = || node_of_digit(key, self.lab.facts().nodes).filter(|_| single_keys);
-        (tour::key(key, &self.lab).map(Action::Press))
+        let node = || node_of_digit(key, self.visit.lab.facts().nodes).filter(|_| single_keys);
+        (tour::key(key, &self.visit.lab).map(Action::Press))
             .or_else(|| self.shortcut(key, |_| true))
             .or_else(|| node().map(Action::SelectNode))
     }
@@ -185,7 +193,7 @@ impl App {
         match key {
             _ if what == Target::Background => None,
             // The element is already selected, so the space bar pauses the run as usual.
-            " " if self.lab.selection().map(Target::Selection) == Some(what) => None,
+            " " if self.visit.lab.selection().map(Target::Selection) == Some(what) => None,
             // The node or link of the last move still has the focus.
             " " if self.has_task() => None,
             "Enter" if event.shift_key() => Some(Action::More(what)),

@@ -3,9 +3,8 @@
 
 use crate::app::{App, Msg, WindowEvent};
 use crate::browser::listen::{Listener, SizeObserver};
-use crate::browser::{self, crash, files, saved_runs};
+use crate::browser::{self, crash, files};
 use crate::features::menu::state::{self as menu, VERSION_EVENT};
-use crate::features::request::Request;
 use crate::features::share::import;
 use crate::ui::blur;
 use crate::ui::focus::FocusKeeper;
@@ -42,7 +41,7 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
     let mut others = blur::listen();
     others.extend([
         on(&window, "resize", || Msg::Window(WindowEvent::Resized)),
-        on(&window, "hashchange", || Msg::Request(Request::FollowAddress)),
+        on(&window, "popstate", || Msg::Window(WindowEvent::Address)),
         on(&window, VERSION_EVENT, || Msg::Menu(menu::Msg::NewVersion)),
         on(&window, "beforeprint", || {
             Msg::Window(WindowEvent::Printing(true))
@@ -55,8 +54,7 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
     others.push(Listener::new(&window, "pagehide", move |_| {
         // A message would be too late: on a busy page, yew delivers it only after the page has ended.
         if let Some(app) = app.get_component().filter(|_| !crash::has_panicked()) {
-            saved_runs::set_crash_mark(false);
-            app.runs.save_before_leaving(&app.lab);
+            app.visit.leave();
         }
     }));
     if let Some(document) = window.document() {

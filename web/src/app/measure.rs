@@ -19,7 +19,7 @@ const BOARD_HEIGHT_FRACTIONS: [f64; 2] = [0.51, 0.38];
 const CARD_LINE_HEIGHTS: [f64; 2] = [30.0, 54.0];
 
 /// The number of nodes, and what else decides how much of the stage is covered.
-pub(super) type Framing = (u32, [bool; 10]);
+pub(super) type Framing = (u32, [bool; 12]);
 
 impl App {
     /// The stage is measured again when this changes.
@@ -27,56 +27,59 @@ impl App {
         let flags = [
             self.has_form_on_stage(),
             self.has_writing_switch(),
-            self.lab.presentation().section == Section::Gallery,
-            self.lab.is_in_lesson(),
-            self.lab.is_in_chapter(),
-            self.layout.slides,
+            self.visit.lab.presentation().section == Section::Gallery,
+            self.visit.lab.is_in_lesson(),
+            self.visit.lab.is_in_chapter(),
+            self.visit.layout.slides,
             self.is_newcomer(),
+            self.is_editing(),
+            self.has_task(),
             self.has_corner_panel(),
             self.has_tall_panel(),
-            self.lab.history().note().is_empty(),
+            self.visit.lab.history().note().is_empty(),
         ];
-        (self.lab.cluster().nodes(), flags)
+        (self.visit.lab.cluster().nodes(), flags)
     }
 
     /// A chapter keeps the room in all its steps, so that the nodes stay in place.
     fn has_form_on_stage(&self) -> bool {
-        let writes = self.lab.is_in_chapter() || Command::Write.refusal(&self.shown.facts).is_none();
+        let writes = self.visit.lab.is_in_chapter() || Command::Write.refusal(&self.shown.facts).is_none();
         writes
-            && tour::has_form(&self.lab)
+            && tour::has_form(&self.visit.lab)
             && self.is_interactive()
-            && !self.layout.compact
+            && !self.visit.layout.compact
             && !self.is_newcomer()
     }
 
     /// Returns `true` if the switch "keep writing" is next to the client.
     pub(super) fn has_writing_switch(&self) -> bool {
-        self.is_interactive() && !self.lab.is_in_lesson() && !self.is_live()
+        self.is_interactive() && !self.visit.lab.is_in_lesson() && !self.is_live()
     }
 
     fn has_tall_panel(&self) -> bool {
-        self.layout.shows(Panel::Spacetime) || self.layout.shows(Panel::Legend)
+        self.visit.layout.shows(Panel::Spacetime) || self.visit.layout.shows(Panel::Legend)
     }
 
     /// Returns `true` if the side panel is in the lower right corner of the stage, below the log board.
     pub(super) fn has_corner_panel(&self) -> bool {
         let is_alone = self.embed.is_none() && !self.controls.comparison.is_open();
-        let hides_panel = self.layout.compact || self.layout.slides || self.is_newcomer();
-        is_alone && !hides_panel && !self.layout.is_printing && !self.lab.is_in_chapter()
+        let hides_panel = self.visit.layout.compact || self.visit.layout.slides || self.is_newcomer();
+        let hides_panel = hides_panel || self.is_editing();
+        is_alone && !hides_panel && !self.visit.layout.is_printing && !self.visit.lab.is_in_chapter()
     }
 
     /// Returns how far the line about a disabled rule and a link's note reach into a stage whose upper edge is
     /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
     fn notes_height(&self, top: f64) -> f64 {
-        let reserved = match self.lab.presentation().section {
-            Section::Gallery => CARD_LINE_HEIGHTS[usize::from(self.layout.compact)],
+        let reserved = match self.visit.lab.presentation().section {
+            Section::Gallery => CARD_LINE_HEIGHTS[usize::from(self.visit.layout.compact)],
             _ => 0.0,
         };
         let bottom = |selector| {
             let element = browser::window().document()?.query_selector(selector).ok()??;
             Some(element.get_bounding_client_rect().bottom() - top + 2.0)
         };
-        let note = bottom(".stage > .note").filter(|_| !self.lab.history().note().is_empty());
+        let note = bottom(".stage > .note").filter(|_| !self.visit.lab.history().note().is_empty());
         let bottoms = [bottom(".stage > .rule-off"), note];
         bottoms.into_iter().flatten().fold(reserved, f64::max)
     }
@@ -86,7 +89,7 @@ impl App {
             return false;
         };
         self.framing = self.framing();
-        if self.layout.is_printing {
+        if self.visit.layout.is_printing {
             return paper::measure_paper(&mut self.stage);
         }
         let bounds = host.get_bounding_client_rect();
@@ -99,25 +102,34 @@ impl App {
             }
         } else if self.controls.comparison.is_open() {
             Insets {
-                top: if self.layout.compact { 2.0 } else { 12.0 },
-                bottom: if self.layout.compact { 2.0 } else { 12.0 },
+                top: if self.visit.layout.compact { 2.0 } else { 12.0 },
+                bottom: if self.visit.layout.compact { 2.0 } else { 12.0 },
             }
-        } else if is_landscape_phone() && !self.layout.slides {
+        } else if is_landscape_phone() && !self.visit.layout.slides {
             Insets {
                 top: 52.0,
                 bottom: 4.0,
             }
-        } else if self.layout.slides && self.has_task() {
-            tour::sentence_insets(self.layout.compact)
-        } else if self.lab.is_in_lesson() {
-            let insets = tour::lesson_insets(&self.lab, self.layout.compact);
+        } else if self.visit.layout.slides && self.has_task() {
+            tour::sentence_insets(self.visit.layout.compact)
+        } else if self.is_editing() {
+            Insets {
+                top: 12.0,
+                bottom: if self.visit.layout.compact {
+                    88.0
+                } else {
+                    zoom() * 114.0
+                },
+            }
+        } else if self.visit.lab.is_in_chapter() || self.has_task() {
+            let insets = tour::lesson_insets(&self.visit.lab, self.visit.layout.compact);
             Insets {
                 top: insets.top * zoom(),
                 ..insets
             }
-        } else if self.layout.slides {
-            tour::sentence_insets(self.layout.compact)
-        } else if self.layout.compact {
+        } else if self.visit.layout.slides {
+            tour::sentence_insets(self.visit.layout.compact)
+        } else if self.visit.layout.compact {
             Insets {
                 top: if off { 92.0 } else { 54.0 },
                 bottom: 88.0,

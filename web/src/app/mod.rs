@@ -1,4 +1,4 @@
-//! The shell of the page: routing, layout and the frame loop. It passes each message to its feature, and
+//! The shell of the page: layout and the frame loop. It passes each message to its feature, and
 //! handles the requests that the feature returns.
 
 mod anchors;
@@ -10,7 +10,6 @@ mod frames;
 mod keys;
 mod listening;
 mod measure;
-mod routes;
 mod shown;
 mod update;
 mod view;
@@ -18,26 +17,25 @@ mod view;
 use crate::app::frames::FrameLoop;
 use crate::app::listening::{Listeners, listen};
 use crate::app::shown::ViewState;
+use crate::browser::host::Browser;
 use crate::browser::listen::SizeObserver;
-use crate::browser::{self, crash};
+use crate::browser::{self, crash, storage};
 use crate::features::actions::state::{self as popovers, Popovers};
+use crate::features::autosave;
 use crate::features::branches::state::{self as branches, Comparison};
 use crate::features::client::state::{self as client, CommandForm};
 use crate::features::embed::state::{self as embed, Embedded};
-use crate::features::gallery::state::{self as gallery, Gallery};
+use crate::features::gallery::view::GalleryAction;
 use crate::features::given::state::{self as given, Editor};
-use crate::features::layout::{Layout, Panel, is_compact};
+use crate::features::layout::{FullPage, Panel, TraceLabels, is_compact};
 use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
 use crate::features::menu::state::{self as menu, Menu};
-use crate::features::opening;
 use crate::features::pointer::{self, Pointer};
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::Request;
 use crate::features::rules::state::{self as rules, RulesPanel};
-use crate::features::runs::start::Start;
-use crate::features::runs::{self, Runs};
 use crate::features::scenes::state::ScenePlayer;
 use crate::features::search::view::Search;
 use crate::features::settings::state as settings;
@@ -48,11 +46,16 @@ use crate::features::spacetime::state::{self as spacetime, DiagramPanel};
 use crate::features::story::narration::Narrator;
 use crate::features::strip::state::{self as strip, StripPage};
 use crate::features::timeline::state as timeline;
-use crate::features::tour::state::{self as tour, Tour};
+use crate::features::tour::state::Tour;
+use crate::features::tour::view::Press;
 use crate::features::why::state::{self as why, Why};
 use crate::stage::Stage;
-use raft_lab::Lab;
 use raft_lab::modes::presentation::{self, Section};
+use raft_lab::visit::Visit;
+use raft_lab::visit::host::{File, Timer};
+use raft_lab::visit::start::Start;
+use raft_tape::Trace;
+use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -63,11 +66,14 @@ pub enum Msg {
     Window(WindowEvent),
     Key(KeyboardEvent),
     Request(Request),
+    Timer(Timer),
+    /// A file that the visit has asked for; `None` if it could not be loaded.
+    File(File, Option<String>),
     Branches(branches::Msg),
     Client(client::Msg),
     Embed(embed::Msg),
     Export(export::Msg),
-    Gallery(gallery::Msg),
+    Gallery(GalleryAction),
     Given(given::Msg),
     Import(import::Msg),
     Live(live::Msg),
@@ -76,19 +82,21 @@ pub enum Msg {
     Pointer(pointer::Msg),
     Popovers(popovers::Msg),
     Preferences(preferences::Msg),
+    Recent(autosave::Msg),
     Rules(rules::Msg),
-    Runs(runs::Msg),
     Settings(settings::Msg),
     SidePanel(side_panel::Msg),
     Spacetime(spacetime::Msg),
     Strip(strip::Msg),
     Timeline(timeline::Msg),
-    Tour(tour::Msg),
+    Tour(Press),
     Why(why::Msg),
 }
 
 #[derive(Clone, Copy, Debug)]
 pub enum WindowEvent {
+    /// The browser has gone to another entry of its history.
+    Address,
     /// The window or the stage has a new size.
     Resized,
     /// The size of the stage is known, so other elements can be placed on top of it.
@@ -102,18 +110,16 @@ pub enum WindowEvent {
 }
 
 pub struct App {
-    lab: Lab,
-    runs: Runs,
+    visit: Visit,
     stage: Stage,
     frames: FrameLoop,
-    layout: Layout,
     /// What the stage was last measured for.
     framing: measure::Framing,
     preferences: Preferences,
     shown: ViewState,
     controls: StageControls,
     panels: Panels,
-    lessons: Lessons,
+    tour: Tour,
     sharing: Sharing,
     /// Set if this page is embedded in another one.
     embed: Option<Embedded>,
@@ -137,14 +143,10 @@ struct Panels {
     logs: Editor,
     rules: RulesPanel,
     strip: StripPage,
+    trace: Option<(Rc<Trace>, TraceLabels)>,
     narrator: Narrator,
     search: Search,
     menu: Menu,
-}
-
-struct Lessons {
-    tour: Tour,
-    gallery: Gallery,
 }
 
 struct Sharing {
@@ -159,13 +161,22 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
         let start = Start::from_query(&browser::query());
-        let (runs, lab) = Runs::start(&start, link.callback(Msg::Runs));
+        if start.embed.is_some() {
+            storage::disable();
+        }
+        let host = Browser::new(
+            link.callback(Msg::Timer),
+            link.callback(|(file, text)| Msg::File(file, text)),
+        );
         let mut app = Self {
-            lab,
-            runs,
+            visit: Visit::start(
+                &start,
+                storage::take_reopened().as_deref(),
+                is_compact(),
+                Rc::new(host),
+            ),
             stage: Stage::new(),
             frames: FrameLoop::new(link.callback(Msg::Frame)),
-            layout: Layout::new(is_compact()),
             framing: measure::Framing::default(),
             preferences: Preferences::load(),
             shown: ViewState::default(),
@@ -182,14 +193,12 @@ impl Component for App {
                 logs: Editor::default(),
                 rules: RulesPanel::new(link.callback(Msg::Rules)),
                 strip: StripPage::default(),
+                trace: None,
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),
             },
-            lessons: Lessons {
-                tour: Tour::new(link.callback(Msg::Tour)),
-                gallery: Gallery::new(link.callback(Msg::Gallery)),
-            },
+            tour: Tour::new(link.callback(Msg::Tour)),
             sharing: Sharing {
                 export: Export::new(link.callback(Msg::Export)),
                 import: Import::new(link.callback(Msg::Import)),
@@ -200,10 +209,11 @@ impl Component for App {
             live: Live::new(start.live, link.callback(Msg::Live)),
             listeners: listen(ctx),
         };
-        if app.embed.is_none() {
-            given::allow_edits(&mut app.lab);
+        if app.live.is_watching() {
+            let visibility = app.visibility();
+            app.live.start(&mut app.visit.lab, visibility);
         }
-        app.start_at_address();
+        app.follow();
         app.refresh();
         app
     }
@@ -215,26 +225,17 @@ impl Component for App {
         if let Msg::Frame(millis) = msg {
             return self.frame(millis);
         }
-        let section = self.section();
         let reply = self.handle(msg);
         let render = self.apply(reply);
-        opening::follow(&mut self.lab);
-        // The settings were those of another run.
-        if self.section() != section && self.layout.shows(Panel::Settings) {
-            self.layout.close_panel();
-        }
-        self.controls.comparison.schedule_search_step(&self.lab);
-        self.panels
-            .rules
-            .follow_sight(&self.lab, &self.layout, self.frames.visible);
+        self.follow();
         if self.live.is_watching() {
             let visibility = self.visibility();
-            self.live.flush_and_poll(&mut self.lab, visibility);
+            self.live.flush_and_poll(&mut self.visit.lab, visibility);
         }
         self.run_frames();
         if render {
             let had_warning = self.shown.invariants.has_warning();
-            self.controls.comparison.prepare(&self.lab);
+            self.controls.comparison.prepare(&self.visit.lab);
             if self.framing() != self.framing {
                 self.measure();
             }
@@ -272,58 +273,77 @@ impl Component for App {
             self.run_frames();
         }
         // The line about a disabled rule and a link's note can be measured only after they are rendered.
-        let has_notes = self.shown.invariants.has_warning() || !self.lab.history().note().is_empty();
+        let has_notes = self.shown.invariants.has_warning() || !self.visit.lab.history().note().is_empty();
         let is_stale = has_notes || self.controls.comparison.is_open() || self.framing() != self.framing;
         if is_stale && self.measure() {
             // The command form follows the client to its new position.
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }
         self.paint(true);
-        self.frames.head.update_aria(self.lab.now(), self.lab.end());
-        if self.layout.shows(Panel::Spacetime) {
-            self.panels.diagram.fit(&self.lab);
+        self.frames
+            .head
+            .update_aria(self.visit.lab.now(), self.visit.lab.end());
+        if self.visit.layout.shows(Panel::Spacetime) {
+            self.panels.diagram.fit(&self.visit.lab);
         }
-        browser::set_title(&header::title(self.section()));
-        self.panels.why.highlight(&self.lab);
+        browser::set_title(&header::title(self.visit.section()));
+        self.panels.why.highlight(&self.visit.lab);
         anchors::publish(&self.stage);
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
-        self.panels.rules.after_rendering(self.layout.shows(Panel::Rules));
+        self.panels
+            .rules
+            .after_rendering(self.visit.layout.shows(Panel::Rules));
         crate::ui::widgets::blur_disabled_control();
         self.listeners.focus.restore();
     }
 }
 
 impl App {
-    fn section(&self) -> Section {
-        tour::section(&self.lab, self.layout.overlay.as_ref())
+    /// Lets the address and the features follow what a message has changed.
+    fn follow(&mut self) {
+        let Visit { lab, layout, .. } = &mut self.visit;
+        // A reload has lost the file.
+        layout
+            .full_page
+            .take_if(|page| *page == FullPage::Trace && self.panels.trace.is_none());
+        self.panels.strip.follow(lab, layout.full_page.as_ref());
+        self.panels.rules.follow_sight(lab, layout, self.frames.visible);
+        self.panels.logs.follow(lab);
+        self.controls.comparison.schedule_search_step(lab);
+        self.visit.follow();
+    }
+
+    /// Returns `true` if the editor of logs takes the place of the network.
+    fn is_editing(&self) -> bool {
+        self.visit.lab.presentation().panel == presentation::Panel::Editor && self.is_interactive()
     }
 
     fn has_task(&self) -> bool {
-        self.lab.presentation().panel == presentation::Panel::Task
+        self.visit.lab.presentation().panel == presentation::Panel::Task
     }
 
     fn is_live(&self) -> bool {
-        self.lab.presentation().panel == presentation::Panel::LiveCaption
+        self.visit.lab.presentation().panel == presentation::Panel::LiveCaption
     }
 
     /// Returns `true` if the stage shows one cluster, and the user can act on it.
     const fn is_interactive(&self) -> bool {
         self.embed.is_none()
-            && !self.layout.slides
-            && !self.layout.is_printing
+            && !self.visit.layout.slides
+            && !self.visit.layout.is_printing
             && !self.controls.comparison.is_open()
     }
 
     /// Returns `true` while the introduction hides most controls.
     fn is_newcomer(&self) -> bool {
-        self.lab.is_in_opening() && self.is_interactive() && self.section() != Section::Gallery
+        self.visit.lab.is_in_opening() && self.is_interactive() && self.visit.section() != Section::Gallery
     }
 
     const fn visibility(&self) -> Visibility {
         Visibility {
             visible: self.frames.visible,
-            covered: self.layout.is_covered(),
+            covered: self.visit.layout.is_covered(),
         }
     }
 }

@@ -81,18 +81,14 @@ fn reuse<T: PartialEq>(old: &Rc<T>, new: T) -> Rc<T> {
 
 impl App {
     fn follow_task(&mut self) -> Option<TaskState> {
-        let task = TaskState::of(&self.lab);
-        if task != self.shown.task {
-            self.layout.home_tab = if task.is_some() { Panel::Task } else { Panel::Feed };
-            self.layout.close_panel();
-            // A move can win while time waits, and then no frame saves the result.
-            if task.is_some_and(|task| task.is_solved) {
-                self.runs.save_progress(&self.lab);
-            }
+        let task = TaskState::of(&self.visit.lab);
+        if task.zip(self.shown.task).is_some_and(|(task, old)| task != old) {
+            self.visit.layout.close_panel();
         }
-        let has_details = self.lab.selection().is_some() || self.lab.selected().cause().why.is_some();
-        if task.is_some() && self.layout.shows(Panel::Inspector) && !has_details {
-            self.layout.close_panel();
+        let has_details =
+            self.visit.lab.selection().is_some() || self.visit.lab.selected().cause().why.is_some();
+        if task.is_some() && self.visit.layout.shows(Panel::Inspector) && !has_details {
+            self.visit.layout.close_panel();
         }
         task
     }
@@ -100,75 +96,75 @@ impl App {
     /// Collects the data for all panels. Returns `true` if it differs from what was drawn last.
     pub(super) fn refresh(&mut self) -> bool {
         // A script may have acted, and a crash must not lose that.
-        let actions = self.lab.run().actions().len();
+        let actions = self.visit.lab.run().actions().len();
         if actions != self.shown.actions {
-            crash::set_recording(self.lab.history().replayable_recording());
+            crash::set_recording(self.visit.lab.history().replayable_recording());
         }
         let task = self.follow_task();
-        self.panels.logs.follow(&self.lab, &mut self.layout);
         let diagram = self
+            .visit
             .layout
             .shows(Panel::Spacetime)
             .then_some(&mut self.panels.diagram);
         let picked = diagram.map_or_else(PickedView::default, |diagram| {
-            diagram.paint(&self.lab);
-            diagram.picked_view(&self.lab)
+            diagram.paint(&self.visit.lab);
+            diagram.picked_view(&self.visit.lab)
         });
         let now = now();
         let old = &self.shown;
-        let span = self.lab.playback().shown_span();
+        let span = self.visit.lab.playback().shown_span();
         let mut shown = ViewState {
-            caption: self.lab.caption(),
-            feed: reuse(&old.feed, self.lab.feed()),
+            caption: self.visit.lab.caption(),
+            feed: reuse(&old.feed, self.visit.lab.feed()),
             inspector: reuse(
                 &old.inspector,
-                Inspector::of(self.lab.history().viewed(), self.lab.selection()),
+                Inspector::of(self.visit.lab.history().viewed(), self.visit.lab.selection()),
             ),
             invariants: reuse(
                 &old.invariants,
-                InvariantsView::of(self.lab.narration().invariants(), self.lab.cluster()),
+                InvariantsView::of(self.visit.lab.narration().invariants(), self.visit.lab.cluster()),
             ),
-            timeline: reuse(&old.timeline, timeline_of(&self.lab)),
-            metrics: if self.layout.shows(Panel::Metrics) {
-                reuse(&old.metrics, metrics_of(&self.lab))
+            timeline: reuse(&old.timeline, timeline_of(&self.visit.lab)),
+            metrics: if self.visit.layout.shows(Panel::Metrics) {
+                reuse(&old.metrics, metrics_of(&self.visit.lab))
             } else {
                 Rc::clone(&old.metrics)
             },
             picked: reuse(&old.picked, picked),
             lanes: reuse(
                 &old.lanes,
-                lanes_of(&self.lab, |at| span.position(at).clamp(0.0, 1.0)),
+                lanes_of(&self.visit.lab, |at| span.position(at).clamp(0.0, 1.0)),
             ),
             table: Rc::clone(&old.table),
             facts: Facts {
                 new_version: self.panels.menu.new_version,
-                slides: self.layout.slides,
+                slides: self.visit.layout.slides,
                 can_record_clips: self.sharing.export.can_record_clips,
-                ..self.lab.facts()
+                ..self.visit.lab.facts()
             },
-            notice: self.lab.notice().cloned(),
-            invitations: self.lab.invitations(),
-            is_waiting: self.lab.playback().waits_for_reader() && !self.lab.playing(),
+            notice: self.visit.lab.notice().cloned(),
+            invitations: self.visit.lab.invitations(),
+            is_waiting: self.visit.lab.playback().waits_for_reader() && !self.visit.lab.playing(),
             clip: self
                 .sharing
                 .export
                 .clip
                 .as_ref()
                 .map(crate::features::share::clip::Clip::seconds),
-            last: last_typed(self.lab.cluster()),
-            lesson: LessonPanel::of(&self.lab),
+            last: last_typed(self.visit.lab.cluster()),
+            lesson: LessonPanel::of(&self.visit.lab),
             task,
             actions,
-            live: self.live.view_data(&self.lab),
-            speed: self.lab.speed(),
-            seed: self.lab.cluster().seed(),
+            live: self.live.view_data(&self.visit.lab),
+            speed: self.visit.lab.speed(),
+            seed: self.visit.lab.cluster().seed(),
             narration: old.narration.clone(),
             times: old.times.clone(),
         };
-        if (self.preferences.table || self.embed.is_some() || self.layout.slides)
-            && (!self.lab.playing() || now - old.times.table >= TABLE_UPDATE_INTERVAL_MILLIS)
+        if (self.preferences.table || self.embed.is_some() || self.visit.layout.slides)
+            && (!self.visit.lab.playing() || now - old.times.table >= TABLE_UPDATE_INTERVAL_MILLIS)
         {
-            shown.table = reuse(&old.table, table(self.lab.cluster()));
+            shown.table = reuse(&old.table, table(self.visit.lab.cluster()));
             shown.times.table = now;
         }
         if old.lesson.as_ref().map(discriminant) != shown.lesson.as_ref().map(discriminant) {
@@ -176,8 +172,8 @@ impl App {
         }
         if self.preferences.narration_on
             && let Some(sentence) = self.panels.narrator.narrate(
-                self.lab.narration().story(),
-                &self.lab.narration().caption(self.lab.cluster()),
+                self.visit.lab.narration().story(),
+                &self.visit.lab.narration().caption(self.visit.lab.cluster()),
                 now,
             )
         {
@@ -186,16 +182,16 @@ impl App {
         let of_panel = shown
             .lesson
             .as_ref()
-            .and_then(|panel| panel.announcement(&self.lab));
-        if let Some(announcement) = of_panel.or_else(|| self.lab.announcement()) {
+            .and_then(|panel| panel.announcement(&self.visit.lab));
+        if let Some(announcement) = of_panel.or_else(|| self.visit.lab.announcement()) {
             shown.narration = announcement;
         }
-        let has_new_rule =
-            self.layout.shows(Panel::Rules) && self.panels.rules.follow(&self.lab, shown.caption.event);
+        let has_new_rule = self.visit.layout.shows(Panel::Rules)
+            && self.panels.rules.follow(&self.visit.lab, shown.caption.event);
         let changed = has_new_rule || shown != self.shown;
         self.shown = shown;
         if let Some(embedded) = &mut self.embed {
-            embedded.notify_host(&self.lab, self.runs.is_ready());
+            embedded.notify_host(&self.visit.lab, self.visit.is_ready());
         }
         changed
     }

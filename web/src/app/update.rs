@@ -4,32 +4,48 @@ use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
-use crate::features::layout::{Overlay, Panel, is_compact};
+use crate::features::layout::{FullPage, Overlay, Panel, is_compact};
 use crate::features::live::state as live;
 use crate::features::members::state as members;
 use crate::features::request::{Reply, Request};
 use crate::features::settings::state as settings;
 use crate::features::timeline::state as timeline;
-use crate::features::tour::view::Press;
-use crate::features::tour::{lesson as user_lesson, state as tour};
+use crate::features::tour::state as tour;
 use crate::features::why::state as why;
-use crate::features::{opening, preferences, side_panel};
+use crate::features::{autosave, preferences, side_panel};
 use crate::i18n::Language;
 use crate::stage::Stage;
+use raft_lab::Lab;
 use raft_lab::command::search::Choice;
 use raft_lab::modes::focus::Focus;
-use raft_lab::modes::presentation::Section;
+use raft_lab::visit::Visit;
+use raft_lab::visit::route::Route;
+use raft_lab::visit::share::Subject;
 
 impl App {
     pub(super) fn handle(&mut self, msg: Msg) -> Reply {
         let visibility = self.visibility();
         match msg {
             Msg::Window(event) => Reply::render_if(self.handle_window(event)),
-            Msg::Runs(msg) => self.runs.update(msg, &mut self.lab),
-            Msg::Live(msg) => self.live.update(msg, &mut self.lab, &mut self.runs, visibility),
-            Msg::SidePanel(msg) => side_panel::update(msg, &mut self.lab, &mut self.layout),
+            Msg::Timer(timer) => {
+                let had = (self.visit.runs.is_loading(), self.visit.lab.notice().is_some());
+                self.visit.wake(timer);
+                Reply::render_if(had != (false, self.visit.lab.notice().is_some()))
+            }
+            Msg::File(file, text) => {
+                self.visit.take_file(file, text.as_deref());
+                Reply::RENDER
+            }
+            Msg::Recent(msg) => {
+                autosave::update(msg, &mut self.visit);
+                Reply::RENDER
+            }
+            Msg::Live(msg) => self
+                .live
+                .update(msg, &mut self.visit.lab, &mut self.visit.runs, visibility),
+            Msg::SidePanel(msg) => side_panel::update(msg, &mut self.visit.lab, &mut self.visit.layout),
             Msg::Menu(msg) => {
-                self.panels.menu.update(msg, &mut self.lab);
+                self.panels.menu.update(msg, &mut self.visit.lab);
                 Reply::RENDER
             }
             other => self.handle_user(other),
@@ -39,32 +55,31 @@ impl App {
     /// Handles the messages that the user causes.
     fn handle_user(&mut self, msg: Msg) -> Reply {
         if matches!(msg, Msg::Branches(_)) {
-            opening::end(&mut self.lab);
+            self.visit.lab.end_opening();
         }
         let newcomer = self.is_newcomer();
         let Self {
-            lab,
-            runs,
-            layout,
+            visit: Visit {
+                lab, runs, layout, ..
+            },
             controls,
             panels,
-            lessons,
             sharing,
             ..
         } = self;
         match msg {
             Msg::Frame(_)
             | Msg::Window(_)
-            | Msg::Runs(_)
+            | Msg::Timer(_)
+            | Msg::File(..)
+            | Msg::Recent(_)
             | Msg::Live(_)
             | Msg::SidePanel(_)
             | Msg::Menu(_) => Reply::NOTHING,
             // An embedded page accepts no files. It does not zoom, because the mouse wheel must scroll the
             // page around it.
             Msg::Import(_) | Msg::Timeline(timeline::Msg::Zoom(_)) if self.embed.is_some() => Reply::NOTHING,
-            Msg::Tour(tour::Msg::Press(press)) if self.embed.is_some() => {
-                embed_lesson::press(press, &lessons.tour, lab, runs)
-            }
+            Msg::Tour(press) if self.embed.is_some() => embed_lesson::press(press, lab),
             Msg::Key(event) => self.key(&event),
             Msg::Request(request) => request.into(),
             Msg::Branches(msg) => controls.comparison.update(msg, lab, runs),
@@ -72,9 +87,9 @@ impl App {
             Msg::Embed(msg) => self
                 .embed
                 .as_mut()
-                .map_or(Reply::NOTHING, |embed| embed.update(msg, lab, runs.is_ready())),
-            Msg::Export(msg) => sharing.export.update(msg, lab, runs),
-            Msg::Gallery(msg) => lessons.gallery.update(msg, lab, runs, layout.overlay.as_ref()),
+                .map_or(Reply::NOTHING, |embed| embed.update(msg, &mut self.visit)),
+            Msg::Export(msg) => sharing.export.update(msg, lab),
+            Msg::Gallery(msg) => gallery::update(msg, &mut self.visit),
             Msg::Given(msg) => panels.logs.update(msg, lab, runs),
             Msg::Import(msg) => sharing.import.update(msg, lab, self.live.is_watching()),
             Msg::Members(msg) => members::update(msg, lab),
@@ -83,7 +98,7 @@ impl App {
             Msg::Rules(msg) => panels.rules.update(msg, lab, runs),
             Msg::Settings(msg) => settings::update(msg, lab, runs),
             Msg::Strip(msg) => panels.strip.update(msg, lab, runs),
-            Msg::Tour(msg) => lessons.tour.update(msg, lab, runs, layout.overlay.is_some()),
+            Msg::Tour(press) => tour::press(press, lab),
             Msg::Why(msg) => panels.why.update(msg, lab),
             Msg::Preferences(msg) => {
                 self.preferences.update(msg);
@@ -103,9 +118,10 @@ impl App {
     /// Returns `true` if the page must be rendered again.
     fn handle_window(&mut self, event: WindowEvent) -> bool {
         match event {
+            WindowEvent::Address => self.visit.follow_address(),
             WindowEvent::Resized => {
-                let was_compact = std::mem::replace(&mut self.layout.compact, is_compact());
-                return self.measure() || was_compact != self.layout.compact;
+                let was_compact = std::mem::replace(&mut self.visit.layout.compact, is_compact());
+                return self.measure() || was_compact != self.visit.layout.compact;
             }
             WindowEvent::Measured => {}
             WindowEvent::Visibility => self.frames.visible = browser::is_visible(),
@@ -120,7 +136,7 @@ impl App {
 
     /// Prepares the page for printing, or restores it afterwards.
     fn print(&mut self, is_printing: bool) {
-        if std::mem::replace(&mut self.layout.is_printing, is_printing) != is_printing {
+        if std::mem::replace(&mut self.visit.layout.is_printing, is_printing) != is_printing {
             // The printed page shows the whole stage, without animation.
             self.stage.set_reduced_motion(true);
             self.stage.look(Focus::default());
@@ -140,7 +156,10 @@ impl App {
 
     fn handle_request(&mut self, request: Request) -> Reply {
         let Self {
-            lab, runs, layout, ..
+            visit: Visit {
+                lab, runs, layout, ..
+            },
+            ..
         } = self;
         match request {
             Request::Command(command) => return self.command(command),
@@ -148,11 +167,8 @@ impl App {
                 return Reply::from(Request::CloseOverlay).and(match choice {
                     Choice::Command(command) => Request::Command(command),
                     Choice::Select(selection) => Request::Select(Some(selection)),
-                    Choice::Lesson(address) => Request::GoTo(address),
-                    Choice::Word(word) => {
-                        layout.overlay = None;
-                        return self.press(Press::Glossary(Some(word)));
-                    }
+                    Choice::Lesson(address) => Request::GoTo(Route::parse(&address).unwrap_or_default()),
+                    Choice::Word(word) => Request::Open(Overlay::Glossary(Some(word))),
                 });
             }
             Request::Act(actions) => {
@@ -163,12 +179,8 @@ impl App {
                 lab.partition(&group, self.stage.layout().wall_line_around(&group));
                 return Reply::from(Request::CloseOverlay).and(Request::RunChanged);
             }
-            Request::RunChanged => {
-                runs.unlink(lab);
-                gallery::forget_card(lab, layout.overlay.as_ref());
-                runs.autosave.changed(lab);
-            }
-            Request::ShowAll => opening::end(lab),
+            Request::RunChanged => runs.changed(lab),
+            Request::ShowAll => lab.end_opening(),
             Request::Sentence(number) => lab.go_to_sentence(number),
             Request::Play(play) => lab.play(play),
             Request::SeekEvent(event) => {
@@ -188,36 +200,27 @@ impl App {
                 return Reply::from(Request::ShowAll).and(Request::Select(None));
             }
             Request::Show(panel) => layout.show(panel),
-            Request::Open(overlay) => layout.overlay = Some(overlay),
-            Request::ShowStrip(strip, remark) => return self.panels.strip.open(strip, remark),
+            Request::Open(overlay) => self.visit.open_dialog(overlay),
             Request::CloseOverlay => layout.overlay = None,
+            Request::ShowPage(page) => layout.full_page = Some(page),
+            // Escape has closed the dialog on top of the page.
+            Request::ClosePage if layout.overlay.is_some() => {}
+            Request::ClosePage => self.visit.close_page(),
             Request::RevealStage => layout.reveal_stage(),
-            Request::CancelOverlay => self.cancel_overlay(),
-            Request::OpenRun(recording, event) => {
-                layout.overlay = None;
-                runs.unlink(lab);
-                return runs.open(*recording, event, lab);
-            }
-            Request::OpenLesson(link) => return user_lesson::open(link, lab, runs),
+            Request::GoTo(route) => self.visit.open(route),
+            Request::OpenSection(section) => self.visit.open_section(section),
+            Request::OpenInLab => runs.replace(lab, Lab::open_in_lab),
+            Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
-            Request::Loaded => {
-                gallery::forget_card(lab, layout.overlay.as_ref());
-                self.panels.rules.note_opened_run(lab, layout);
+            Request::OpenTrace(trace, labels) => {
+                (self.panels.trace, layout.full_page) = (Some((trace, labels)), Some(FullPage::Trace));
+                layout.overlay = None;
             }
-            Request::OpenSection(section) => {
-                return self.press(match section {
-                    Section::Lab => Press::Lab,
-                    Section::Tour => Press::Tour,
-                    Section::Challenge => Press::Challenges,
-                    Section::Gallery => Press::Gallery,
-                });
+            Request::CopyRunLink => {
+                layout.overlay = None;
+                let copied = self.sharing.export.copy_link(Subject::Run, &self.visit);
+                self.report(copied);
             }
-            Request::GoTo(address) => {
-                browser::address::set_fragment(Some(&address));
-                self.follow_address();
-            }
-            Request::StartAtAddress => self.start_at_address(),
-            Request::FollowAddress => self.follow_address(),
             Request::Confirm(text) => self.sharing.export.confirm(text, lab),
             Request::Download(name, blob) => self.sharing.export.download(&name, blob, lab),
             Request::Language(language) => self.set_language(language),
@@ -233,14 +236,12 @@ impl App {
 
     /// Closes the notice. If a recording is being opened, this cancels it.
     pub(super) fn dismiss(&mut self) {
-        if self.runs.is_loading() {
-            self.runs.cancel(&mut self.lab);
-        }
-        live::cancel_incident(&mut self.lab);
-        if self.lab.notice().is_none() {
+        self.visit.cancel();
+        live::cancel_incident(&mut self.visit.lab);
+        if self.visit.lab.notice().is_none() {
             self.controls.scenes.close_hint();
         }
-        self.lab.dismiss();
+        self.visit.lab.dismiss();
     }
 
     /// Switches the language. The stage is rebuilt, because its texts cannot be changed.
@@ -249,7 +250,6 @@ impl App {
         self.stage = Stage::new();
         self.listeners.stage_size = None;
         self.panels.rules.discard_texts();
-        self.layout.overlay.take_if(|overlay| *overlay == Overlay::Strip);
-        self.lab.change(|parts, _| parts.narration.discard_texts());
+        self.visit.lab.change(|parts, _| parts.narration.discard_texts());
     }
 }

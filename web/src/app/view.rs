@@ -9,6 +9,7 @@ use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::view::violation_line;
+use crate::features::given::view as logs;
 use crate::features::invariants::view::rule_off;
 use crate::features::layout::{Overlay, Panel};
 use crate::features::live::view::{LiveBanner, LiveView};
@@ -29,7 +30,6 @@ use crate::features::table::view::ClusterTable;
 use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
-use crate::features::tour::view::Press;
 use crate::i18n::{self, language};
 use crate::ui::icons::Icon;
 use raft_lab::Selection;
@@ -44,8 +44,8 @@ use yew::prelude::*;
 impl App {
     pub(super) fn page(&self, ctx: &Context<Self>) -> Page<'_> {
         Page {
-            lab: &self.lab,
-            layout: &self.layout,
+            lab: &self.visit.lab,
+            layout: &self.visit.layout,
             facts: self.shown.facts,
             newcomer: self.is_newcomer(),
             embedded: self.embed.is_some(),
@@ -57,7 +57,9 @@ impl App {
         let page = &self.page(ctx);
         let link = ctx.link();
         let time = link.callback(Msg::Timeline);
-        let wide = self.panels.diagram.wide && !self.layout.compact && self.layout.tab == Panel::Spacetime;
+        let wide = self.panels.diagram.wide
+            && !self.visit.layout.compact
+            && self.visit.layout.tab == Panel::Spacetime;
         let flag = |on: bool| if on { "true" } else { "false" };
         let oncommand = page.on(Request::Command);
         // The link that skips to the stage must not change the address, because the address may name a run.
@@ -73,40 +75,42 @@ impl App {
         let onclick =
             (self.has_task()).then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));
         html! {
-            <div class="app" {onclick} key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
-                 data-size={self.lab.cluster().nodes().to_string()} data-has={self.contents()}
-                 data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.lab.is_in_chapter().then_some("true")}
+            <div class="app" {onclick} key={language() as usize} data-playing={flag(self.visit.lab.playing())} data-compact={flag(self.visit.layout.compact)}
+                 data-size={self.visit.lab.cluster().nodes().to_string()} data-has={self.contents()}
+                 data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
-                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.lab.is_in_exercise().then_some("true")} data-slides={self.layout.slides.then_some("true")}>
-                if !self.layout.slides {
+                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
+                if !self.visit.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
-                <Header compact={self.layout.compact} menu={self.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
-                        section={Some(self.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
+                <Header compact={self.visit.layout.compact} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
+                        section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
                         hides_share={page.newcomer && opening::is_before_first_fault(&self.shown.invitations)} onsection={page.on(Request::OpenSection)}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
                 <main class="main">
                     if page.newcomer { { opening::head(page, &self.shown.invitations, self.notice_view(ctx)) } }
+                    if self.is_editing() && !self.has_panel() { { logs::editor(page.lab, &link.callback(Msg::Given)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
-                        { opening::footer(page, &self.shown.caption, &self.shown.invitations, &self.lessons.tour.onpress().reform(|()| Press::Tour)) }
-                    } else if self.layout.slides {} else if self.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
+                        { opening::footer(page, &self.shown.caption, &self.shown.invitations, &page.on(|()| Request::OpenSection(Section::Tour))) }
+                    } else if self.visit.layout.slides {} else if self.visit.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
                 </main>
                 if self.has_button_row() {
                     <div class="handy">
                         if let Some(seconds) = self.shown.clip { { clip_view(page, seconds) } }
                         <div role="status">if let Some(hint) = self.scene_hint() { { scenes::hint(page, hint) } }</div>
-                        if tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
+                        if tour::has_form(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                         { self.phone_button_row(ctx) }
                     </div>
                 }
-                if !self.lab.is_in_chapter() && !self.layout.slides { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
+                if !self.visit.lab.is_in_chapter() && !self.visit.layout.slides && !self.is_editing() { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
                            facts={self.shown.facts} {oncommand} onseek={time.reform(timeline::Msg::Seek)}
                            onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
                            onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}
                            onspeed={time.reform(timeline::Msg::Speed)} lanes={self.controls.comparison.lanes_view(page, &self.shown.lanes)} /> }
-                if self.layout.is_printing { { paper::view(&self.lab, self.rules_off(None)) } }
+                if self.visit.layout.is_printing { { paper::view(&self.visit.lab, self.rules_off(None)) } }
+                { self.full_page_view(ctx).unwrap_or_default() }
                 { self.overlay_view(ctx) }
                 { self.sharing.import.view() }
                 <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.narration }</p>
@@ -116,10 +120,11 @@ impl App {
 
     /// Returns `true` if the page shows a row of buttons below the stage. Only the phone layout has one.
     fn has_button_row(&self) -> bool {
-        self.layout.compact
-            && !self.layout.slides
+        self.visit.layout.compact
+            && !self.visit.layout.slides
             && !self.is_newcomer()
-            && (!self.lab.is_in_chapter() || self.lab.is_in_exercise())
+            && !self.is_editing()
+            && (!self.visit.lab.is_in_chapter() || self.visit.lab.is_in_exercise())
     }
 
     fn stage_view(&self, ctx: &Context<Self>) -> Html {
@@ -133,39 +138,41 @@ impl App {
         };
         let newcomer = self.is_newcomer();
         let live = self.shown.live.as_ref();
-        let scenes = self.section() == Section::Lab && !self.controls.comparison.is_open() && live.is_none();
+        let section = self.visit.lab.presentation().section;
+        let scenes = section == Section::Lab && !self.controls.comparison.is_open() && live.is_none();
         html! {
             <section class="stage" id="stage" tabindex="-1" aria-label={i18n::STAGE.now()}
                      data-view={if self.preferences.table { "table" } else { "ring" }}>
-                if !present::is_inert(page) && !newcomer {
+                if !present::is_inert(page) && !newcomer && !self.is_editing() {
                 <div class="stage-tools">
                     if let Some(view) = live { { self.live_banner(ctx, view) } }
-                    if scenes { { scenes::row(page, self.controls.scenes.current(&self.lab)) } }
-                    if !self.layout.compact && tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
+                    if scenes { { scenes::row(page, self.controls.scenes.current(&self.visit.lab)) } }
+                    if section == Section::Logs { { logs::proof_buttons(page) } }
+                    if !self.visit.layout.compact && tour::has_form(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                     <div class="tools">
                         // The row already has a button that splits the network.
-                        if !scenes && !self.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
-                        if self.shown.facts.cut { { tool(Command::HealAll, Icon::Heal) } }
+                        if !scenes && section != Section::Logs && !self.visit.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
+                        if self.shown.facts.cut && section != Section::Logs { { tool(Command::HealAll, Icon::Heal) } }
                         { tool(Command::Legend, Icon::Legend) }
                     </div>
                 </div>
                 }
-                if let Some(line) = violation_line(&self.lab, &self.shown.invariants) { { line } }
+                if let Some(line) = violation_line(&self.visit.lab, &self.shown.invariants) { { line } }
                 else if self.shown.invariants.has_warning() { { self.rules_off(self.onenable(ctx).as_ref()) } }
-                if !self.lab.history().note().is_empty() { { moments::note_view(page, &self.sharing.export.onannotation()) } }
+                if !self.visit.lab.history().note().is_empty() { { moments::note_view(page, &self.sharing.export.onannotation()) } }
                 if self.has_writing_switch() { { writing::switch(page) } }
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>
                     <div class="pane" data-side="current">
-                        if self.lab.history().compared().is_some() { { self.controls.comparison.pane_head(page, Side::Current) } }
+                        if self.visit.lab.history().compared().is_some() { { self.controls.comparison.pane_head(page, Side::Current) } }
                         { self.controls.pointer.view(&self.stage) }
                     </div>
                     if self.controls.comparison.is_open() { { self.controls.comparison.second_stage_view(page) } }
                 </div>
-                if self.is_interactive() && !self.preferences.table { { self.controls.popovers.view(page, &self.stage) } }
+                if self.is_interactive() && !self.preferences.table && !self.is_editing() { { self.controls.popovers.view(page, &self.stage) } }
                 if self.preferences.table { { self.table_view(ctx) } }
                 <div class="stage-foot">
-                    if self.lab.history().compared().is_some() { { branches::difference_view(page) } }
-                    if let Some(led) = self.lesson_view(ctx) { { led } } else if self.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
+                    if self.visit.lab.history().compared().is_some() { { branches::difference_view(page) } }
+                    if let Some(led) = self.lesson_view(ctx) { { led } } else if self.visit.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
                     <div class="caption" data-caption="">
                         <p class="caption-says">{ &caption.says }</p>
                         <p class="caption-why">
@@ -181,7 +188,7 @@ impl App {
                     </div>
                     }
                     if let Some(seconds) = self.shown.clip.filter(|_| !self.has_button_row()) { { clip_view(page, seconds) } }
-                    if self.layout.slides { { self.notice_view(ctx) }{ present::bar(page, &self.frames.head) } }
+                    if self.visit.layout.slides { { self.notice_view(ctx) }{ present::bar(page, &self.frames.head) } }
                 </div>
                 if present::is_inert(page) { { embed::node_list(&self.shown.table) } }
             </section>
@@ -191,14 +198,14 @@ impl App {
     fn live_banner(&self, ctx: &Context<Self>, view: &LiveView) -> Html {
         let link = ctx.link();
         html! {
-            <LiveBanner view={view.clone()} facts={self.shown.facts} compact={self.layout.compact}
+            <LiveBanner view={view.clone()} facts={self.shown.facts} compact={self.visit.layout.compact}
                    oncommand={self.page(ctx).on(Request::Command)} onlive={link.callback(Msg::Live)} />
         }
     }
 
     /// Renders the panel of the open lesson, below the stage.
     fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
-        (self.shown.lesson.as_ref()?).view(&self.page(ctx), &self.shown.caption, &self.lessons.tour)
+        (self.shown.lesson.as_ref()?).view(&self.page(ctx), &self.shown.caption, &self.tour)
     }
 
     /// Renders the line that says how this Raft differs from the paper's.
@@ -218,10 +225,10 @@ impl App {
     /// in a presentation, and for lessons and gallery cards, whose runs need the disabled rule.
     pub(super) fn onenable(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let deviations = &self.shown.invariants.deviations;
-        if deviations.switches.is_empty() || self.layout.slides || self.lab.is_in_lesson() {
+        if deviations.switches.is_empty() || self.visit.layout.slides || self.visit.lab.is_in_lesson() {
             return None;
         }
-        let settings = deviations.without_switches(self.lab.cluster().settings().clone());
+        let settings = deviations.without_switches(self.visit.lab.cluster().settings().clone());
         let onclick =
             move |_: MouseEvent| Msg::Settings(settings::Msg::PlayAgain(Box::new(settings.clone())));
         Some(ctx.link().callback(onclick))
@@ -229,7 +236,7 @@ impl App {
 
     fn table_view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page(ctx);
-        let selected = match self.lab.selection() {
+        let selected = match self.visit.lab.selection() {
             Some(Selection::Node(node)) => Some(node),
             _ => None,
         };
@@ -241,7 +248,7 @@ impl App {
 
     pub(super) fn notice_view(&self, ctx: &Context<Self>) -> Html {
         // On a phone, the hint of a scene is below the stage.
-        let hint = self.scene_hint().filter(|_| !self.layout.compact);
+        let hint = self.scene_hint().filter(|_| !self.visit.layout.compact);
         html! {
             <div class="notices" role="status">
                 if self.shown.notice.is_some() { { self.current_notice_view(ctx) } } else if let Some(hint) = hint { { scenes::hint(&self.page(ctx), hint) } }
@@ -250,8 +257,9 @@ impl App {
     }
 
     pub(super) fn scene_hint(&self) -> Option<&str> {
-        let is_seen = self.section() == Section::Lab && self.is_interactive() && !self.layout.is_covered();
-        self.controls.scenes.hint(&self.lab).filter(|_| is_seen)
+        let is_seen =
+            self.visit.section() == Section::Lab && self.is_interactive() && !self.visit.layout.is_covered();
+        self.controls.scenes.hint(&self.visit.lab).filter(|_| is_seen)
     }
 
     /// Renders the current notice.
@@ -281,12 +289,12 @@ impl App {
         let page = &self.page(ctx);
         let controls = embedded.controls;
         let lesson = self.lesson_view(ctx).filter(|_| controls);
-        let hands_on = controls && embed_lesson::is_hands_on(&self.lab);
-        let has_bar = controls && !self.lab.is_in_chapter();
+        let hands_on = controls && embed_lesson::is_hands_on(&self.visit.lab);
+        let has_bar = controls && !self.visit.lab.is_in_chapter();
         html! {
             <div class="app embed" data-embed={if controls { "controls" } else { "stage" }} data-has={self.contents()}
-                 data-playing={if self.lab.playing() { "true" } else { "false" }}
-                 data-ended={embed_lesson::has_ended(&self.lab).then_some("true")}>
+                 data-playing={if self.visit.lab.playing() { "true" } else { "false" }}
+                 data-ended={embed_lesson::has_ended(&self.visit.lab).then_some("true")}>
                 { self.rules_off(None) }
                 { moments::note_view(page, &self.sharing.export.onannotation()) }
                 // Without buttons, the stage itself must be focusable to receive key presses.
@@ -296,14 +304,14 @@ impl App {
                     <div class="stage-foot">{ self.notice_view(ctx) }</div>
                     { embed::node_list(&self.shown.table) }
                 </main>
-                if controls && embed_lesson::needs_client(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
+                if controls && embed_lesson::needs_client(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                 if let Some(lesson) = lesson {
                     <div class="embed-lesson">{ lesson }if !has_bar { { embedded.full_page_link() } }</div>
                 } else if controls { { embed::plain_caption(&self.shown.caption) } }
                 if has_bar {
                     { embedded.bar(page, &self.shown.timeline, &self.frames.head, &ctx.link().callback(Msg::Timeline)) }
                 }
-                if matches!(self.layout.overlay, Some(Overlay::LessonErrors(_))) { { self.overlay_view(ctx) } }
+                if matches!(self.visit.layout.overlay, Some(Overlay::LessonErrors(_))) { { self.overlay_view(ctx) } }
                 <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.narration }</p>
             </div>
         }

@@ -1,9 +1,10 @@
 //! Crash handling: after a panic, net.js shows an error page with the recording of the run, and the
 //! application ignores all further yew messages.
 
-use crate::browser::window;
+use crate::browser::{storage, window};
 use crate::i18n;
 use js_sys::{Object, Reflect};
+use raft_lab::visit::autosave::CRASH_MARK_KEY;
 use raft_sim::Recording;
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsValue;
@@ -49,7 +50,7 @@ pub fn install_panic_hook() {
         });
         // Prevent the next visit from restoring this run automatically, because the run might crash the page
         // again.
-        crate::browser::saved_runs::set_crash_mark(true);
+        storage::write(CRASH_MARK_KEY, Some("1"));
         report(&panic.to_string(), recording.as_deref());
     }));
 }

@@ -36,3 +36,11 @@ fn apply_language(language: Language) {
         let _ = root.set_attribute("lang", name(language));
     }
 }
+
+/// Formats the local date and time for a language, such as `en`. `millis` is a time in milliseconds since 1970.
+#[allow(clippy::cast_precision_loss, reason = "a number of milliseconds")]
+pub fn format_date(millis: u64, language: &str) -> String {
+    let date = js_sys::Date::new(&wasm_bindgen::JsValue::from_f64(millis as f64));
+    date.to_locale_string(language, &wasm_bindgen::JsValue::UNDEFINED)
+        .into()
+}

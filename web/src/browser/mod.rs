@@ -7,9 +7,9 @@ pub mod crash;
 pub mod files;
 pub mod frames;
 pub mod gallery;
+pub mod host;
 pub mod listen;
 pub mod locale;
-pub mod saved_runs;
 pub mod storage;
 pub mod theme;
 pub mod worker;
@@ -28,6 +28,16 @@ pub fn window() -> Window {
 /// Returns the query of the address, with its question mark.
 pub fn query() -> String {
     window().location().search().unwrap_or_default()
+}
+
+/// Returns `true` if the page was loaded by a reload, or by Back or Forward.
+pub fn is_return() -> bool {
+    // Some browsers hide the navigation entry to prevent tracking.
+    let navigation = window()
+        .performance()
+        .map(|performance| performance.get_entries_by_type("navigation").get(0));
+    let kind = navigation.and_then(|navigation| Reflect::get(&navigation, &"type".into()).ok()?.as_string());
+    matches!(kind.as_deref(), Some("reload" | "back_forward"))
 }
 
 /// Returns `true` if the tab is visible.

@@ -2,6 +2,7 @@
 //! the defaults.
 
 use crate::browser::window;
+use raft_lab::visit::SPEED_KEY;
 use std::cell::Cell;
 use web_sys::Storage;
 
@@ -9,10 +10,10 @@ use web_sys::Storage;
 const KEY_PREFIX: &str = "raftarium.";
 const THEME_KEY: &str = "raftarium.theme";
 const LANGUAGE_KEY: &str = "raftarium.language";
-const SPEED_KEY: &str = "raftarium.speed";
 const SINGLE_KEYS_KEY: &str = "raftarium.letters";
 const NARRATION_KEY: &str = "raftarium.narration";
 const VIEW_KEY: &str = "raftarium.view";
+const TRIAL_KEY: &str = "raftarium.bet";
 const RULE_DRAFT_KEY: &str = "raftarium.rule-draft";
 /// Storage key of the run that net.js asks the page to reopen after a crash.
 const REOPEN_KEY: &str = "raftarium.reopen";
@@ -71,8 +72,13 @@ pub fn save_rule_draft(draft: Option<&str>) {
     write(RULE_DRAFT_KEY, draft);
 }
 
-pub fn speed() -> Option<String> {
-    read(SPEED_KEY)
+/// Returns the latest bet on an edit, with its verdict.
+pub fn trial() -> Option<String> {
+    read(TRIAL_KEY)
+}
+
+pub fn save_trial(trial: Option<&str>) {
+    write(TRIAL_KEY, trial);
 }
 
 pub fn save_speed(speed: &str) {
@@ -113,34 +119,6 @@ pub fn take_reopened() -> Option<String> {
     let text = storage.get_item(REOPEN_KEY).ok().flatten()?;
     let _ = storage.remove_item(REOPEN_KEY);
     Some(text)
-}
-
-const TOUR_KEY: &str = "raftarium.tour";
-const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
-
-/// Returns the step of the tour that the user visited last, as a fragment of the page's address.
-pub fn tour() -> Option<String> {
-    read(TOUR_KEY)
-}
-
-pub fn save_tour(at: &str) {
-    write(TOUR_KEY, Some(at));
-}
-
-/// Returns the smallest number of moves with which the user solved this challenge, or `None` if it is
-/// unsolved.
-pub fn solved(challenge: &str) -> Option<u32> {
-    read(&format!("{SOLVED_KEY_PREFIX}{challenge}"))?.parse().ok()
-}
-
-/// Saves the number of moves if it is smaller than the user's best so far.
-pub fn save_solved(challenge: &str, moves: u32) {
-    if solved(challenge).is_none_or(|best| moves < best) {
-        write(
-            &format!("{SOLVED_KEY_PREFIX}{challenge}"),
-            Some(&moves.to_string()),
-        );
-    }
 }
 
 /// Returns `true` if no earlier visit has left a key, or if storage is unavailable.

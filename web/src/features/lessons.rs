@@ -1,11 +1,9 @@
-//! The list of the lessons' features. The shell asks it for the panel below the stage, and for their addresses.
+//! The list of the lessons' features. The shell asks it for the panel below the stage.
 
 use crate::features::challenges::controls as challenge;
 use crate::features::page::Page;
 use crate::features::practice;
 use crate::features::present::state as present;
-use crate::features::request::Reply;
-use crate::features::runs::Runs;
 use crate::features::tour::announcement::announcement;
 use crate::features::tour::state::Tour;
 use raft_lab::modes::practice::RoundView;
@@ -47,9 +45,4 @@ impl LessonPanel {
             Self::Challenge(_) | Self::Practice(_) => None,
         }
     }
-}
-
-/// Opens the address of a lesson that has no file. Returns `None` for any other address.
-pub fn route(fragment: &str, lab: &mut Lab, runs: &mut Runs) -> Option<Reply> {
-    practice::address::route(fragment, lab, runs)
 }

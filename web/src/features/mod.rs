@@ -32,7 +32,6 @@ pub mod present;
 pub mod remedy;
 pub mod request;
 pub mod rules;
-pub mod runs;
 pub mod scenes;
 pub mod search;
 pub mod settings;

@@ -26,6 +26,11 @@ impl Page<'_> {
 
     /// Returns the callback that closes a dialog.
     pub fn onclose(&self) -> Callback<()> {
-        self.on(|()| Request::CancelOverlay)
+        self.on(|()| Request::CloseOverlay)
+    }
+
+    /// Returns the callback that closes a page which fills the window.
+    pub fn onleave(&self) -> Callback<()> {
+        self.on(|()| Request::ClosePage)
     }
 }

@@ -1,15 +1,15 @@
 //! What a feature can ask of the shell around it.
 
-use crate::features::layout::{Overlay, Panel};
+use crate::features::layout::{FullPage, Overlay, Panel, TraceLabels};
 use crate::i18n::Language;
 use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
 use raft_lab::modes::presentation::Section;
 use raft_lab::story::why::Question;
-use raft_lab::strip::Strip;
-use raft_lessons::LessonLink;
+use raft_lab::visit::route::Route;
 use raft_sim::{Action, EventId, NodeId, Recording};
+use raft_tape::Trace;
 use std::rc::Rc;
 use web_sys::Blob;
 
@@ -22,7 +22,7 @@ pub enum Request {
     Act(Vec<Action>),
     /// Cut all links between these nodes and the others.
     Partition(Vec<NodeId>),
-    /// The user has changed the run: save it, and take its link out of the address.
+    /// The user has changed the run.
     RunChanged,
     /// Show the controls that are hidden from first-time visitors.
     ShowAll,
@@ -43,27 +43,24 @@ pub enum Request {
     /// Show a panel: as a tab, or on a phone as a sheet.
     Show(Panel),
     Open(Overlay),
-    /// Show a strip, with a remark below its title.
-    ShowStrip(Rc<Strip>, String),
     CloseOverlay,
-    /// Close the dialog and the sheet, so that nothing hides the stage.
+    /// Show a page on top of what is in sight.
+    ShowPage(FullPage),
+    ClosePage,
+    /// Close all that hides the stage.
     RevealStage,
-    /// The user has closed the dialog. If it has an address of its own, return to the previous one.
-    CancelOverlay,
-    /// Replace the run with a recording, at this event.
-    OpenRun(Box<Recording>, Option<EventId>),
-    OpenLesson(LessonLink),
-    OpenIncident(Vec<u8>),
-    /// A recording has replaced the run.
-    Loaded,
+    /// Go to a place or a page.
+    GoTo(Route),
     /// Open a section, as its button in the header does.
     OpenSection(Section),
-    /// Go to this address, given without the `#`.
-    GoTo(String),
-    /// Open the address with which the page was loaded.
-    StartAtAddress,
-    /// Open the address, which has changed.
-    FollowAddress,
+    /// Close the lesson, and keep its run in the lab.
+    OpenInLab,
+    /// Replace the run with a recording, at this event.
+    OpenRun(Box<Recording>, Option<EventId>),
+    OpenIncident(Vec<u8>),
+    OpenTrace(Rc<Trace>, TraceLabels),
+    /// Copy a link to the run on the stage, whatever else is in sight.
+    CopyRunLink,
     /// Show a confirmation that disappears after a few seconds.
     Confirm(String),
     /// Save a file with this name; `None` if the browser could not create it.
@@ -104,6 +101,12 @@ impl Reply {
         self.render |= next.render;
         self.requests.extend(next.requests);
         self
+    }
+}
+
+impl Request {
+    pub fn go_to(route: impl Into<Route>) -> Self {
+        Self::GoTo(route.into())
     }
 }
 

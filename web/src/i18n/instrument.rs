@@ -34,19 +34,12 @@ pub fn file_too_large(bytes: u64, max: u64) -> String {
 
 // ---- links ----
 
-pub const LINK_TITLE: Text = Text::new("A link to this run", "Ein Link zu diesem Lauf");
+pub const LINK_TITLE: Text = Text::new("Your link", "Dein Link");
 pub const LINK_HELP: Text = Text::new(
     "This browser does not let the page copy text. Copy it from this field.",
     "Dieser Browser erlaubt der Seite kein Kopieren. Kopiere den Text aus diesem Feld.",
 );
 pub const LINK_FIELD: Text = Text::same("Link");
-
-pub fn link_too_long(max_kib: usize) -> String {
-    say!(
-        "This run is too long for a link of {max_kib} KiB. Save it as a file instead.",
-        "Dieser Lauf ist zu lang für einen Link von {max_kib} KiB. Sichere ihn stattdessen als Datei."
-    )
-}
 
 // ---- invariants ----
 

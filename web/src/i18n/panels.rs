@@ -160,3 +160,5 @@ pub fn side_label(name: Letter) -> String {
 pub fn why_label(name: &str, state: &str) -> String {
     say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
 }
+
+pub const OPEN_IN_LAB: Text = Text::new("Open in lab", "Ins Labor");

@@ -7,8 +7,7 @@ use crate::browser::window;
 use crate::i18n;
 use crate::ui::focus::focused;
 use crate::ui::icons::Icon;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlDialogElement, KeyboardEvent};
+use web_sys::{Element, HtmlDialogElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// CSS selector of the elements that can still be used while the page is open.
@@ -16,7 +15,7 @@ const INTERACTIVE_SELECTOR: &str = "header, .notices, dialog, [aria-live]";
 
 #[derive(Properties, PartialEq)]
 pub struct CardsPageProps {
-    /// Value of the element's `data-dialog` attribute, and URL fragment of the page.
+    /// Value of the element's `data-dialog` attribute.
     pub name: &'static str,
     pub title: AttrValue,
     /// One sentence below the heading.
@@ -24,7 +23,6 @@ pub struct CardsPageProps {
     /// Value of `data-occurs`, on the page that answers whether logs can occur.
     #[prop_or_default]
     pub occurs: Option<&'static str>,
-    pub onopen: Callback<&'static str>,
     pub onclose: Callback<()>,
     pub children: Html,
 }
@@ -33,8 +31,7 @@ pub struct CardsPageProps {
 pub fn CardsPage(props: &CardsPageProps) -> Html {
     let dialog = use_node_ref();
     {
-        let (dialog, name) = (dialog.clone(), props.name);
-        let (onopen, onclose) = (props.onopen.clone(), props.onclose.clone());
+        let (dialog, onclose) = (dialog.clone(), props.onclose.clone());
         use_effect_with((), move |()| {
             let shown = dialog.cast::<HtmlDialogElement>();
             let covered = shown.as_ref().map(cover).unwrap_or_default();
@@ -43,10 +40,9 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
                 dialog.show();
                 let _ = dialog.focus();
             }
-            onopen.emit(name);
-            let listeners = close_listeners(&onclose);
+            let listener = close_on_escape(onclose);
             move || {
-                drop(listeners);
+                drop(listener);
                 for element in covered {
                     let _ = element.remove_attribute("inert");
                 }
@@ -93,25 +89,10 @@ fn cover(dialog: &HtmlDialogElement) -> Vec<Element> {
     covered
 }
 
-/// Closes the page when Escape is pressed, or when a button opens another page.
-fn close_listeners(onclose: &Callback<()>) -> (Listener<KeyboardEvent>, Listener<Event>) {
-    let (escaped, left) = (onclose.clone(), onclose.clone());
-    let escape = Listener::new(&window(), "keydown", move |event: KeyboardEvent| {
+fn close_on_escape(onclose: Callback<()>) -> Listener<KeyboardEvent> {
+    Listener::new(&window(), "keydown", move |event: KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() {
-            escaped.emit(());
+            onclose.emit(());
         }
-    });
-    let navigation = Listener::first(&window(), "click", move |event: Event| {
-        let target = event
-            .target()
-            .and_then(|target| target.dyn_into::<Element>().ok());
-        if target.is_some_and(|target| {
-            target
-                .closest("[data-place]")
-                .is_ok_and(|button| button.is_some())
-        }) {
-            left.emit(());
-        }
-    });
-    (escape, navigation)
+    })
 }

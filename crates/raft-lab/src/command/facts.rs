@@ -3,7 +3,6 @@
 use crate::Lab;
 use crate::command::{Allowed, MemberFacts, RealFacts};
 use crate::modes::drawing::AbsenceReason;
-use crate::modes::given;
 use crate::playback::clock::Speed;
 use crate::selection::messages::in_flight;
 use crate::topology::islands::islands;
@@ -12,7 +11,7 @@ use raft_sim::{Direction, NodeId, Observed, Role, Running};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub at_start: bool,
-    /// `true` if the lab's own run has started from a table of logs.
+    /// `true` if the run has started from a table of logs, in the lab or in *Logs*.
     pub has_given_logs: bool,
     /// `true` if the end of the run is shown.
     pub at_end: bool,
@@ -81,7 +80,8 @@ impl Facts {
         let samples = history.viewed().journal().samples();
         Self {
             at_start: lab.run().place() == lab.run().start(),
-            has_given_logs: given::origin(history).is_some(),
+            has_given_logs: cluster.given().is_some()
+                && (!lab.is_in_lesson() || lab.modes().logs().is_some()),
             at_end: match real.is_live() {
                 true => real.follows_present(lab.parts()),
                 false => lab.run().is_at_end(),
@@ -97,7 +97,7 @@ impl Facts {
             cut: cluster.links().any(|link| link.cut),
             split: !islands(lab.run()).is_empty(),
             writing: cluster.is_writing(),
-            failing: lab.modes().failing.is_on(),
+            failing: lab.modes().failing.is_on() && !lab.is_in_lesson(),
             in_lesson: lab.is_in_lesson(),
             nodes: cluster.nodes(),
             branched: lab.branches().all().len() > 1,

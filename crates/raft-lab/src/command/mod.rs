@@ -166,6 +166,7 @@ pub enum Command {
     Tour,
     Glossary,
     Gallery,
+    Logs,
     Challenges,
     /// End the presentation, the explanation or the comparison of branches. If there is none of them, clear
     /// the selection.
@@ -220,6 +221,7 @@ impl Command {
             Section::Tour => Self::Tour,
             Section::Challenge => Self::Challenges,
             Section::Gallery => Self::Gallery,
+            Section::Logs => Self::Logs,
         }
     }
 

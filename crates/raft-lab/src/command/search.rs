@@ -37,7 +37,7 @@ pub enum Choice {
 /// Synonyms that people use to search for a command, and the words on the buttons of what it opens.
 #[rustfmt::skip]
 const SYNONYMS: [(Command, Text); 19] = [
-    (Command::EditLogs, Text::new(
+    (Command::Logs, Text::new(
         "figure 7 exam quiz type paste possible valid who can win which entries are safe how could these arise",
         "abbildung figure 7 klausur prüfung quiz eingeben möglich gültig wer kann gewinnen welche einträge sind sicher wie entstehen diese")),
     (Command::Rules, Text::new("rewrite longest log figure 2", "umschreiben längste längstes log abbildung figure 2")),
@@ -338,14 +338,14 @@ mod tests {
             ("snapshot", "take-snapshot"),
             ("why", "ask-why"),
             ("glossary", "glossary"),
-            ("figure 7", "edit-logs"),
-            ("exam", "edit-logs"),
-            ("arise", "edit-logs"),
-            ("possible", "edit-logs"),
-            ("valid", "edit-logs"),
-            ("Who can win?", "edit-logs"),
-            ("Which entries are safe?", "edit-logs"),
-            ("How could these logs arise?", "edit-logs"),
+            ("figure 7", "logs"),
+            ("exam", "logs"),
+            ("arise", "logs"),
+            ("possible", "logs"),
+            ("valid", "logs"),
+            ("Who can win?", "logs"),
+            ("Which entries are safe?", "logs"),
+            ("How could these logs arise?", "logs"),
             ("longest log", "rules"),
         ] {
             let mut facts = facts();
@@ -431,7 +431,7 @@ mod tests {
         }
         assert!(choices("Log Matching").contains(&lesson("gallery/no-previous")));
         assert!(choices("matchIndex").contains(&lesson("tour/repair")));
-        assert!(choices("logs")[..2].contains(&Choice::Command(Command::EditLogs)));
+        assert!(choices("logs")[..2].contains(&Choice::Command(Command::Logs)));
         assert!(choices("server").contains(&Choice::Word("node")));
         assert_eq!(choices("replica")[0], Choice::Word("node"));
     }

@@ -1,7 +1,8 @@
 //! Sets the user's runs aside while a lesson is open.
 
-use crate::history::History;
 use crate::history::branches::{BranchId, INACTIVE_BRANCH_CHECKPOINTS};
+use crate::history::moments::RunAnnotations;
+use crate::history::{History, Wall};
 use raft_sim::Run;
 
 #[derive(Debug)]
@@ -9,6 +10,8 @@ pub(super) struct OwnRuns {
     current: PreviousRun,
     /// All other branches belong to lessons.
     branches: Vec<BranchId>,
+    wall: Option<Wall>,
+    remarks: RunAnnotations,
 }
 
 #[derive(Debug)]
@@ -25,11 +28,11 @@ impl History {
         self.own.is_some()
     }
 
-    /// Starts the run of a lesson. The run of another lesson is dropped, because it can be started again and is in the
-    /// list of recent runs.
+    /// Starts the run of a lesson. The run of another lesson is dropped, because it can be started again.
     pub(crate) fn begin_lesson(&mut self, run: Run, name: &str) {
         self.stop_comparing();
         let stays = !self.is_in_lesson() && self.is_worth_keeping() && !self.is_idle();
+        let (wall, remarks) = (self.wall.take(), std::mem::take(&mut self.remarks));
         let (before, current) = (self.replace(run), self.branches.current());
         if let Some(own) = &self.own {
             self.branches.keep_only(&own.branches);
@@ -41,6 +44,8 @@ impl History {
                     true => PreviousRun::Branch(current),
                     false => PreviousRun::Run(Box::new(before.thinned(INACTIVE_BRANCH_CHECKPOINTS))),
                 },
+                wall,
+                remarks,
             });
         }
         self.branches.set_aside(stays.then_some(before), name);
@@ -53,10 +58,10 @@ impl History {
         }
     }
 
-    /// Closes the lesson, drops its runs, and returns to the user's own. Returns `false` if no lesson is open.
-    pub(crate) fn return_from_lesson(&mut self) -> bool {
+    /// Closes the lesson, drops its runs, and returns to the user's own.
+    pub(crate) fn return_from_lesson(&mut self) {
         let Some(own) = self.own.take() else {
-            return false;
+            return;
         };
         self.stop_comparing();
         self.branches.keep_only(&own.branches);
@@ -72,19 +77,6 @@ impl History {
             run.recollect();
             self.replace(run);
         }
-        true
-    }
-
-    /// Returns the user's current branch and all their branches, without those of a lesson. Returns `None` if the user
-    /// had not used the lab before the lesson.
-    pub(crate) fn own_branches(&self) -> Option<(BranchId, Vec<BranchId>)> {
-        let Some(own) = &self.own else {
-            let all = self.branches.stored().map(|branch| branch.id);
-            return Some((self.branches.current(), all.collect()));
-        };
-        match own.current {
-            PreviousRun::Branch(current) => Some((current, own.branches.clone())),
-            PreviousRun::Run(_) => None,
-        }
+        (self.wall, self.remarks) = (own.wall, own.remarks);
     }
 }

@@ -10,11 +10,15 @@ use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
 use crate::modes::chapter::{OpenChapter, Source};
 use crate::modes::focus::Focus;
+use crate::modes::logs::Logs;
+use crate::modes::place::LogsPlace;
 use crate::modes::presentation::Panel;
 use crate::modes::{Button, OpenLesson, hand_over};
+use crate::parts::Parts;
 use crate::texts;
 use raft_lessons::{Challenge, Chapter, Progress, Verdict};
-use raft_sim::{Instant, Run};
+use raft_sim::Run;
+use raft_sim::given::Table;
 use std::rc::Rc;
 
 /// The state of the open chapter or challenge, as the page shows it.
@@ -39,7 +43,7 @@ pub struct LessonPosition {
 }
 
 impl Lab {
-    /// Returns `true` if a chapter, a challenge or a card is open.
+    /// Returns `true` if a place with its own run is open: a chapter, a challenge, a card or a table of logs.
     pub const fn is_in_lesson(&self) -> bool {
         self.history().is_in_lesson()
     }
@@ -54,14 +58,24 @@ impl Lab {
         (self.modes().chapter()).is_some_and(|open| open.guide().progress() == Progress::Tries)
     }
 
-    /// Returns `true` during a step that is not an exercise. Its script needs the nodes as they are.
+    /// Returns `true` during a step that is not an exercise, and during a proof. Their script needs the nodes as they are.
     pub fn is_narrated(&self) -> bool {
-        self.is_in_chapter() && !self.is_in_exercise()
+        self.is_in_chapter() && !self.is_in_exercise() || self.modes.logs().is_some_and(Logs::is_watching)
     }
 
-    /// Returns to the table of logs from which the run has started.
-    pub fn back_to_table(&mut self) {
-        self.change(|parts, modes| modes.given.back_to_table(parts));
+    /// Opens the place *Logs*. If `place` names no valid table, the board shows `last`.
+    pub fn begin_logs(&mut self, place: &LogsPlace, last: Table) {
+        self.change(|parts, modes| {
+            modes.open(Some(OpenLesson::Logs(Box::new(Logs::begin(parts, place, last)))))
+        });
+    }
+
+    /// Changes the place *Logs*, if that is open.
+    pub fn change_logs<T>(&mut self, change: impl FnOnce(&mut Logs, &mut Parts) -> T) -> Option<T> {
+        self.change(|parts, modes| match &mut modes.lesson {
+            Some(OpenLesson::Logs(logs)) => Some(change(logs, parts)),
+            _ => None,
+        })
     }
 
     /// Opens a chapter at the step with the index `stop`. `number` is its index in the tour.
@@ -108,19 +122,20 @@ impl Lab {
 
     /// Closes the lesson, and returns to the user's own run in its previous state.
     pub fn go_home(&mut self) {
-        self.change(|parts, _| {
-            if !parts.history.return_from_lesson() {
-                return;
-            }
+        if !self.is_in_lesson() {
+            return;
+        }
+        let failing = self.change(|parts, modes| {
+            parts.history.return_from_lesson();
             let (speed, was_playing) = parts.playback.before_lesson();
-            // If the page was opened with a lesson, the user's own run has not started yet.
-            parts
-                .playback
-                .play(was_playing || parts.history.run().end() == Instant::ZERO);
+            parts.playback.play(was_playing);
             parts.playback.set_speed(speed);
             parts.history.skip_initial_wait();
             parts.selected.select(None);
+            std::mem::take(&mut modes.failing)
         });
+        // Any other change of the run ends the failing.
+        self.modes.failing = failing;
     }
 
     /// Returns the state of the open chapter or challenge.
@@ -171,7 +186,7 @@ impl Lab {
         self.press(Button::Undo);
     }
 
-    /// Restarts the current step of the chapter, or the challenge.
+    /// Restarts the current step of the chapter or the challenge, or returns to the table.
     pub fn try_again(&mut self) {
         self.press(Button::TryAgain);
     }

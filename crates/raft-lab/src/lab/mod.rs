@@ -14,7 +14,8 @@ use crate::history::History;
 use crate::history::branches::Branches;
 use crate::modes::drawing::Drawing;
 use crate::modes::focus::Focus;
-use crate::modes::presentation::{Presentation, Progress};
+use crate::modes::place::Place;
+use crate::modes::presentation::Presentation;
 use crate::modes::proof::Proof;
 use crate::modes::{Mode, Modes};
 use crate::narration::Narration;
@@ -179,14 +180,18 @@ impl Lab {
         self.mode().presentation()
     }
 
-    /// Returns the address of the open lesson, without the `#`.
-    pub fn address(&self) -> Option<String> {
-        self.mode().address()
+    /// Returns the place of the opening, or of a lesson that the page has.
+    pub fn place(&self) -> Option<Place> {
+        self.mode().place()
     }
 
-    /// Returns what the browser stores for the open lesson.
-    pub fn progress(&self) -> Option<Progress> {
-        self.mode().progress()
+    /// Returns the visitor's bet, answers or moves in the open lesson.
+    pub(crate) fn progress(&self) -> String {
+        self.mode().progress(&self.parts)
+    }
+
+    pub(crate) fn resume(&mut self, progress: &str) {
+        self.change(|parts, modes| modes.current_mut(&parts.history).resume(parts, progress));
     }
 
     /// Plays the proof of an answer on the board.
@@ -248,7 +253,7 @@ impl Lab {
     }
 
     /// Returns the notice that was shown before.
-    pub(crate) fn set_notice(&mut self, notice: Option<Notice>) -> Option<Notice> {
+    pub fn set_notice(&mut self, notice: Option<Notice>) -> Option<Notice> {
         self.change(|parts, _| parts.narration.set_notice(notice))
     }
 }

@@ -17,10 +17,18 @@ impl Lab {
 
     /// Shows the full page, in which the run goes on.
     pub fn end_opening(&mut self) {
-        self.change(|parts, modes| {
-            modes.opening.end();
-            parts.playback.stop_waiting();
-        });
+        if self.modes.opening.is_newcomer() {
+            self.change(|parts, modes| {
+                modes.opening.end();
+                parts.playback.stop_waiting();
+            });
+        }
+    }
+
+    /// Must be called when another run has replaced that of the opening.
+    pub fn leave_opening(&mut self) {
+        self.change(|_, modes| modes.opening.leave_run());
+        self.end_opening();
     }
 
     /// Returns `true` if the opening's sentences are in sight.

@@ -1,5 +1,6 @@
 //! Starts, opens, switches, deletes and saves runs.
 
+use crate::conditions::deviations::Deviations;
 use crate::conditions::{self, default_run};
 use crate::history::branches::BranchId;
 use crate::i18n;
@@ -9,6 +10,7 @@ use crate::narration::notices::Offer;
 use crate::parts::Parts;
 use crate::saved::{self, SavedRun};
 use crate::texts;
+use raft_sim::given::Table;
 use raft_sim::{Recording, ReplayError, Run, Settings};
 
 impl Lab {
@@ -37,8 +39,7 @@ impl Lab {
 
     pub(crate) fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
         // The timeouts of a proof are not the user's.
-        let is_proof =
-            self.modes.given.shows_proof(self.history()) || self.modes.given.panels(self.history()).is_some();
+        let is_proof = self.modes.logs().is_some() || self.modes.given.panels(self.history()).is_some();
         let same_seed = seed == self.cluster().seed();
         let (run, has_conditions) =
             match conditions::next_run(self.cluster(), settings, seed, keeps_conditions && !is_proof) {
@@ -60,6 +61,15 @@ impl Lab {
                 );
             }
         });
+    }
+
+    /// Starts a run from these logs as a new branch. The user's Raft stays.
+    pub(crate) fn begin_at_table(&mut self, table: &Table) {
+        let run = match self.cluster().is_real() {
+            true => table.start(),
+            false => Deviations::of(self.cluster()).added_to(table.start()),
+        };
+        self.change(|parts, _| parts.start_run(run));
     }
 
     /// Opens a recording as a new branch, paused. If the recording is invalid, the lab does not change.
@@ -148,9 +158,9 @@ impl Lab {
         self.change(|parts, _| parts.history.keep_moment(&caption.says))
     }
 
-    /// Returns the text that the browser stores until the next visit, if there is anything to store.
+    /// Returns the text that the browser stores until the next visit. A lesson has none.
     pub fn to_saved(&self, started_at: u64, address: &str) -> Option<String> {
-        let mut text = saved::write(&self.parts, started_at, address)?;
+        let mut text = saved::write(&self.parts, started_at, address).filter(|_| !self.is_in_lesson())?;
         if self.modes.failing.is_on() {
             text += saved::KEEPS_FAILING;
         }

@@ -129,7 +129,7 @@ impl Lab {
     /// because it is in the future or too far back, jumps to the event first.
     pub fn ask(&mut self, question: Question) {
         // The explanation is about the current moment, so pause if the page follows a running cluster or a proof.
-        if self.modes.real.follows_present(&self.parts) || self.modes.given.shows_proof(self.history()) {
+        if self.modes.real.follows_present(&self.parts) || self.modes.logs().is_some() {
             self.play(false);
         }
         if let Question::Event(event) = question

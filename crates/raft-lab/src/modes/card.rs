@@ -9,6 +9,7 @@ use crate::history::branches::switch::Acted;
 use crate::modes::chapter::{OpenChapter, Source};
 use crate::modes::drawing::Drawing;
 use crate::modes::focus::{Focus, Note};
+use crate::modes::place::{Place, Step};
 use crate::modes::presentation::{Presentation, Section};
 use crate::modes::{Button, Mode};
 use crate::parts::Parts;
@@ -118,12 +119,20 @@ impl Mode for OpenCard {
     }
 
     /// It names the step, except for the first one.
-    fn address(&self) -> Option<String> {
-        let (name, guide) = (&self.card.name, self.chapter.guide());
-        Some(match guide.current() {
-            0 => format!("gallery/{name}"),
-            _ => format!("gallery/{name}/{}", guide.stop().name),
-        })
+    fn place(&self) -> Option<Place> {
+        let guide = self.chapter.guide();
+        Some(Place::Card(Step {
+            lesson: self.card.name.clone(),
+            stop: (guide.current() > 0).then(|| guide.stop().name.clone()),
+        }))
+    }
+
+    fn progress(&self, parts: &Parts) -> String {
+        self.chapter.progress(parts)
+    }
+
+    fn resume(&mut self, parts: &mut Parts, progress: &str) {
+        self.chapter.resume(parts, progress);
     }
 }
 

@@ -11,8 +11,8 @@ use crate::history::branches::switch::Acted;
 use crate::i18n::{Text, language};
 use crate::modes::allowed::Allowed;
 use crate::modes::focus::Focus;
-use crate::modes::presentation::{Panel, Presentation, Progress, Section};
-use crate::modes::{Button, Mode};
+use crate::modes::presentation::{Panel, Presentation, Section};
+use crate::modes::{Button, Mode, moves, place};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
@@ -48,6 +48,11 @@ const SPEEDUP_SPAN: Micros = Micros::from_millis(8);
 /// Parses the challenge with this index in [`CHALLENGES`].
 pub fn built_in(number: usize) -> Option<Challenge> {
     Challenge::parse(CHALLENGES.get(number)?).ok()
+}
+
+/// Returns the built-in challenge with this name, and its index.
+pub(crate) fn named(name: &str) -> Option<(usize, Challenge)> {
+    (0..CHALLENGES.len()).find_map(|number| Some((number, built_in(number).filter(|one| one.name == name)?)))
 }
 
 /// Finds the challenge with the settings and the seed of a recording: `own`, or a built-in one. Returns it with the
@@ -133,6 +138,14 @@ impl Game {
 
     pub fn is_solved(&self) -> bool {
         matches!(self.referee.verdict(), Verdict::Solved { .. })
+    }
+
+    /// Returns the cost of the player's own solution.
+    pub(crate) fn result(&self) -> Option<u32> {
+        match self.referee.verdict() {
+            Verdict::Solved { moves, .. } if !self.is_demo() => Some(moves),
+            _ => None,
+        }
     }
 
     /// Returns why the challenge can no longer be won. Restarting it or going back in time reopens it.
@@ -353,17 +366,34 @@ impl Mode for Game {
         false
     }
 
-    fn address(&self) -> Option<String> {
+    fn place(&self) -> Option<place::Place> {
         self.number
-            .map(|_| format!("challenge/{}", self.challenge().name))
+            .map(|_| place::Place::Challenge(self.challenge().name.clone()))
     }
 
-    fn progress(&self) -> Option<Progress> {
-        let Verdict::Solved { moves, .. } = self.referee.verdict() else {
-            return None;
-        };
-        let challenge = self.challenge().name.clone();
-        (!self.is_demo()).then_some(Progress::Solved { challenge, moves })
+    /// The number of hints, and the moves: `2/…`.
+    fn progress(&self, parts: &Parts) -> String {
+        let has_begun = parts.history.run().place() > self.referee.begins() && !self.is_demo();
+        format!("{}/", self.hints)
+            + &if has_begun {
+                moves::write(parts)
+            } else {
+                String::new()
+            }
+    }
+
+    fn resume(&mut self, parts: &mut Parts, progress: &str) {
+        let (hints, moves) = progress.split_once('/').unwrap_or_default();
+        self.hints = hints.parse().unwrap_or(0).min(self.challenge().hints.len());
+        moves::replay(moves, parts.history.run_mut(), &mut |run, before| {
+            let is_move = run.place().actions > before.actions;
+            if is_move {
+                self.add_undo_point(before, run.cluster().now());
+            }
+            if is_move || !self.is_solved() {
+                self.judge(run);
+            }
+        });
     }
 }
 

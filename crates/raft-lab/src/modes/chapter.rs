@@ -7,8 +7,9 @@ use crate::history::branches::switch::Acted;
 use crate::i18n::language;
 use crate::modes::chapter::step_pace::StepPace;
 use crate::modes::focus::Focus;
-use crate::modes::presentation::{self, Panel, Presentation, Section};
-use crate::modes::{Button, Mode};
+use crate::modes::place::{Place, Step};
+use crate::modes::presentation::{Panel, Presentation, Section};
+use crate::modes::{Button, Mode, moves};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
@@ -32,6 +33,8 @@ pub struct OpenChapter {
     is_hint_shown: bool,
     /// `true` if "Show me" has performed the exercise of this step, and the user has not interfered since.
     is_shown: bool,
+    /// The number of actions in the run when the step began.
+    actions_before: usize,
     pace: StepPace,
 }
 
@@ -52,6 +55,7 @@ impl OpenChapter {
             guessed: None,
             is_hint_shown: false,
             is_shown: false,
+            actions_before: 0,
             pace: StepPace::default(),
         };
         open.begin_step(parts);
@@ -151,7 +155,7 @@ impl OpenChapter {
 
     /// Sets the speed of the current step. The run plays unless the step is complete or waits for an answer.
     fn begin_step(&mut self, parts: &mut Parts) {
-        self.is_shown = false;
+        (self.is_shown, self.actions_before) = (false, parts.history.run().place().actions);
         let (stop, progress) = (self.guide.stop(), self.guide.progress());
         let asks = stop.predict.is_some() && self.guessed.is_none();
         parts
@@ -221,7 +225,6 @@ impl Mode for OpenChapter {
             section: Section::Tour,
             panel: Panel::Steps,
             hides_command_field: !solutions.any(|action| matches!(action, LessonAction::Submit(..))),
-            shares_address: false,
         }
     }
 
@@ -238,12 +241,37 @@ impl Mode for OpenChapter {
         false
     }
 
-    fn address(&self) -> Option<String> {
-        let (chapter, stop) = (&self.guide.chapter().name, &self.guide.stop().name);
-        self.number().map(|_| format!("tour/{chapter}/{stop}"))
+    fn place(&self) -> Option<Place> {
+        self.number().map(|_| {
+            Place::Chapter(Step {
+                lesson: self.guide.chapter().name.clone(),
+                stop: Some(self.guide.stop().name.clone()),
+            })
+        })
     }
 
-    fn progress(&self) -> Option<presentation::Progress> {
-        self.number().map(|_| presentation::Progress::TourStep)
+    /// The bet, with a full stop once it is decided, or the moves of an exercise.
+    fn progress(&self, parts: &Parts) -> String {
+        let has_moves = parts.history.run().place().actions > self.actions_before;
+        match self.guessed {
+            Some(answer) if self.guide.progress() == Progress::Done => format!("{answer}."),
+            Some(answer) => answer.to_string(),
+            None if has_moves && self.guide.stop().exercise.is_some() => moves::write(parts),
+            None => String::new(),
+        }
+    }
+
+    fn resume(&mut self, parts: &mut Parts, progress: &str) {
+        if let Ok(answer) = progress.trim_end_matches('.').parse() {
+            self.guess(parts, answer);
+            if progress.ends_with('.') && self.guide.progress() == Progress::Waits {
+                self.go_on(parts);
+            }
+        } else {
+            moves::replay(progress, parts.history.run_mut(), &mut |run, _| {
+                self.guide.look(run)
+            });
+            self.guide.look(parts.history.run());
+        }
     }
 }

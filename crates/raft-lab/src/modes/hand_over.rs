@@ -4,6 +4,7 @@ use crate::conditions::{is_staged, lab_timing};
 use crate::modes::Modes;
 use crate::modes::chapter::OpenChapter;
 use crate::parts::Parts;
+use raft_sim::given::abandon_proof;
 use raft_sim::{Action, Cluster, Observed};
 
 /// Closes the lesson, and lets its cluster run at the lab's speed.
@@ -15,6 +16,10 @@ pub(crate) fn open_in_lab(parts: &mut Parts, modes: &Modes) {
     if modes.chapter().is_some() {
         // The actions of later steps would happen without a sentence.
         run.forget_ahead();
+    }
+    if modes.logs().is_some() {
+        run.forget_ahead();
+        abandon_proof(run);
     }
     for action in undo_staging(
         run.cluster(),

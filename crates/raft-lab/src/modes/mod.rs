@@ -5,6 +5,7 @@ pub mod challenge;
 pub mod chapter;
 pub mod failing;
 pub mod given;
+pub mod logs;
 pub mod opening;
 pub mod practice;
 pub mod real;
@@ -16,7 +17,9 @@ pub mod drawing;
 pub mod faults;
 pub mod focus;
 pub(crate) mod hand_over;
+mod moves;
 mod panels;
+pub mod place;
 pub mod presentation;
 pub mod proof;
 
@@ -30,9 +33,11 @@ use crate::modes::drawing::Drawing;
 use crate::modes::failing::Failing;
 use crate::modes::focus::Focus;
 use crate::modes::given::Given;
+use crate::modes::logs::Logs;
 use crate::modes::opening::Opening;
+use crate::modes::place::Place;
 use crate::modes::practice::Round;
-use crate::modes::presentation::{Listing, Presentation, Progress};
+use crate::modes::presentation::{Listing, Presentation};
 use crate::modes::proof::Proof;
 use crate::modes::real::Real;
 use crate::modes::rewritten::Rewritten;
@@ -113,15 +118,18 @@ pub(crate) trait Mode {
     /// Plays the proof of an answer on the board.
     fn prove(&mut self, _: &mut Parts, _: Proof) {}
 
-    /// Returns the address that opens this mode as it is now, without the `#`. The user's own lesson has none, because
-    /// its link holds its text.
-    fn address(&self) -> Option<String> {
+    /// Returns the place that opens this mode as it is now. The user's own lesson has none, because that holds its text.
+    fn place(&self) -> Option<Place> {
         None
     }
 
-    fn progress(&self) -> Option<Progress> {
-        None
+    /// Returns the visitor's bet, answers or moves at that place. The text must not change with every frame.
+    fn progress(&self, _: &Parts) -> String {
+        String::new()
     }
+
+    /// Takes up the progress of an earlier visit. The place has just been opened.
+    fn resume(&mut self, _: &mut Parts, _progress: &str) {}
 }
 
 fn play_paced(parts: &mut Parts, script: &mut impl Script, frame: Frame, pause_at: Option<Instant>) {
@@ -141,6 +149,7 @@ pub enum OpenLesson {
     Card(OpenCard),
     Challenge(Game),
     Practice(Box<Round>),
+    Logs(Box<Logs>),
 }
 
 /// An open lesson directs its run. Without one, the origin of the run decides, unless the page keeps failing.
@@ -173,6 +182,7 @@ macro_rules! current {
             (_, Some(OpenLesson::Card(card))) => card,
             (_, Some(OpenLesson::Challenge(game))) => game,
             (_, Some(OpenLesson::Practice(round))) => &$($mut)? **round,
+            (_, Some(OpenLesson::Logs(logs))) => &$($mut)? **logs,
             (Origin::RealCluster, None) => &$($mut)? $modes.real,
             (_, None) if $modes.failing.is_on() => &$($mut)? $modes.failing,
             (Origin::Table, None) => &$($mut)? $modes.given,
@@ -188,7 +198,7 @@ impl Modes {
     /// opening is known only by its seed, which any of those runs can have, too.
     fn origin(&self, history: &History) -> Origin {
         let is_real = self.real.directs(history);
-        let is_table = given::origin(history).is_some();
+        let is_table = history.cluster().given().is_some();
         let is_found = self.rewritten.strip(history).is_some();
         match (is_real, is_table, is_found) {
             // Until the first report of a running cluster has arrived, the earlier run is still in sight.
@@ -217,15 +227,20 @@ impl Modes {
     pub(crate) fn follow(&mut self, parts: &mut Parts, is_new_run: bool) {
         if is_new_run {
             self.rewritten.judge(parts.history.run());
-            self.failing = Failing::default();
         }
         self.rewritten.follow_language();
-        self.lesson.take_if(|_| !parts.history.is_in_lesson());
+        if !parts.history.is_in_lesson() && (self.lesson.take().is_some() || is_new_run) {
+            self.failing = Failing::default();
+        }
         self.real.follow(parts);
         if raft_sim::show_node_labels(parts.history.cluster().given()) {
             parts.narration.discard_feed();
         }
-        self.given.follow(&parts.history);
+        match &mut self.lesson {
+            None => self.given.follow(&parts.history),
+            Some(OpenLesson::Logs(logs)) => logs.given.follow(&parts.history),
+            Some(_) => {}
+        }
     }
 
     /// Returns the open chapter, or the one that narrates the open card.
@@ -247,6 +262,13 @@ impl Modes {
     pub const fn challenge(&self) -> Option<&Game> {
         match &self.lesson {
             Some(OpenLesson::Challenge(game)) => Some(game),
+            _ => None,
+        }
+    }
+
+    pub const fn logs(&self) -> Option<&Logs> {
+        match &self.lesson {
+            Some(OpenLesson::Logs(logs)) => Some(logs),
             _ => None,
         }
     }

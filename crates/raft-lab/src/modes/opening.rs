@@ -14,6 +14,7 @@ use crate::history::branches::switch::Acted;
 use crate::modes::opening::invitations::Invitations;
 use crate::modes::opening::script::OpeningScript;
 use crate::modes::opening::signs::Signs;
+use crate::modes::place::Place;
 use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
@@ -22,8 +23,6 @@ use crate::playback::pace::{Forecast, Script};
 use crate::story::caption::Caption;
 use raft_sim::{Instant, Observed};
 
-/// Without the `#`.
-pub const ADDRESS: &str = "opening";
 /// *Next* looks this many times for another caption. By then, an invitation is due.
 const FORECASTS_MAX: usize = 4;
 
@@ -169,8 +168,8 @@ impl Mode for Opening {
         self.follow_signs(parts, frame.wall_micros);
     }
 
-    fn address(&self) -> Option<String> {
-        self.is_newcomer().then(|| ADDRESS.to_owned())
+    fn place(&self) -> Option<Place> {
+        self.is_newcomer().then_some(Place::Opening)
     }
 
     /// First-time visitors see the captions of the script until they act.

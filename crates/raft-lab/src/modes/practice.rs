@@ -14,9 +14,10 @@ use question::Question;
 use crate::history::History;
 use crate::modes::drawing::{Drawing, Messages};
 use crate::modes::focus::{Focus, Note};
-use crate::modes::presentation::{Listing, Panel, Presentation, Progress, Section};
+use crate::modes::place::Place;
+use crate::modes::presentation::{Listing, Panel, Presentation, Section};
 use crate::modes::proof::{Answers, Proof};
-use crate::modes::{Button, Mode, Modes, OpenLesson, play_paced};
+use crate::modes::{Button, Mode, OpenLesson, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
@@ -37,6 +38,7 @@ pub const LISTING: Listing = Listing {
     title: texts::PRACTICE,
     summary: texts::SUMMARY,
     keywords: "practice exercise quiz exam übung klausur",
+    open,
 };
 
 /// An open round.
@@ -85,10 +87,11 @@ pub struct Choice {
     pub is_right: Option<bool>,
 }
 
-/// Opens a round. `progress` is what the browser has stored for it, or empty.
-pub fn open(parts: &mut Parts, modes: &mut Modes, plan: Plan, progress: &str) {
-    let round = Box::new(Round::begin(parts, plan, progress));
-    modes.open(Some(OpenLesson::Practice(round)));
+/// Opens `practice/SEED`, or for `practice` a new round.
+fn open(parts: &mut Parts, address: &str, seed: u64) -> Option<OpenLesson> {
+    let new = (address == LISTING.address).then(|| Plan::new(Kinds::ALL, seed));
+    let plan = new.or_else(|| Plan::from_address(address))?;
+    Some(OpenLesson::Practice(Box::new(Round::begin(parts, plan, ""))))
 }
 
 impl Round {
@@ -260,7 +263,6 @@ impl Mode for Round {
             section: Section::Challenge,
             panel: Panel::Steps,
             hides_command_field: true,
-            shares_address: true,
         }
     }
 
@@ -310,18 +312,22 @@ impl Mode for Round {
         }
     }
 
-    fn address(&self) -> Option<String> {
-        Some(self.plan.address())
+    fn place(&self) -> Option<Place> {
+        Some(Place::Listed(self.plan.address()))
     }
 
     /// The marks, and the answer in sight: `++-/3`.
-    fn progress(&self) -> Option<Progress> {
+    fn progress(&self, _: &Parts) -> String {
         let marks = String::from_iter(
             self.marks
                 .iter()
                 .map(|is_right| if *is_right { '+' } else { '-' }),
         );
         let answer = self.answer.map(|answer| answer.to_string()).unwrap_or_default();
-        Some(Progress::ForReload(format!("{marks}/{answer}")))
+        format!("{marks}/{answer}")
+    }
+
+    fn resume(&mut self, parts: &mut Parts, progress: &str) {
+        *self = Self::begin(parts, self.plan, progress);
     }
 }

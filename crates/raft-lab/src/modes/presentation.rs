@@ -1,6 +1,8 @@
 //! What a mode asks of the page around the stage.
 
 use crate::i18n::Text;
+use crate::modes::OpenLesson;
+use crate::parts::Parts;
 
 /// The main parts of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -10,6 +12,12 @@ pub enum Section {
     Tour,
     Challenge,
     Gallery,
+    Logs,
+}
+
+impl Section {
+    /// In the order of the header.
+    pub const ALL: [Self; 5] = [Self::Tour, Self::Lab, Self::Gallery, Self::Logs, Self::Challenge];
 }
 
 /// The default is the lab with all its controls.
@@ -18,8 +26,6 @@ pub struct Presentation {
     pub section: Section,
     pub panel: Panel,
     pub hides_command_field: bool,
-    /// *Share* gives the mode's address, because the run alone would not show what the user sees.
-    pub shares_address: bool,
 }
 
 /// What is below the stage.
@@ -33,19 +39,8 @@ pub enum Panel {
     Steps,
     /// A task, which also has a tab. Time waits for the user's moves.
     Task,
-}
-
-/// What the browser stores for a mode, besides its address.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Progress {
-    /// The tour continues at the mode's address.
-    TourStep,
-    Solved {
-        challenge: String,
-        moves: u32,
-    },
-    /// A text that stays with this entry of the browser's history, so that it survives a reload.
-    ForReload(String),
+    /// The caption. The editor of logs takes the place of the network, and there is no timeline.
+    Editor,
 }
 
 /// A lesson without a file, as the search and the lists of the page offer it.
@@ -56,4 +51,6 @@ pub struct Listing {
     pub title: Text,
     pub summary: Text,
     pub keywords: &'static str,
+    /// Opens an address that begins with `address`, with a random seed in case it names none.
+    pub(crate) open: fn(&mut Parts, &str, u64) -> Option<OpenLesson>,
 }

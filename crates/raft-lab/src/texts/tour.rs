@@ -64,3 +64,20 @@ pub const fn kind(kind: raft_lessons::Kind) -> Text {
         Kind::Dials => Text::new("change conditions", "Bedingungen ändern"),
     }
 }
+
+pub fn solved(moves: u32, par: u32) -> String {
+    match moves.cmp(&par) {
+        std::cmp::Ordering::Less => say!(
+            "Solved. Moves: {moves}, fewer than the best solution so far!",
+            "Gelöst. Züge: {moves}, weniger als die bisher beste Lösung!"
+        ),
+        std::cmp::Ordering::Equal => say!(
+            "Solved. Moves: {moves}, the best result.",
+            "Gelöst. Züge: {moves}, der Bestwert."
+        ),
+        std::cmp::Ordering::Greater => say!(
+            "Solved. Moves: {moves}, best: {par}.",
+            "Gelöst. Züge: {moves}, Bestwert: {par}."
+        ),
+    }
+}

@@ -13,6 +13,7 @@ const CRATES: [(&str, &[&[&str]]); 2] = [
     (
         LAB,
         &[
+            &["visit"],
             &["lab", "Lab", "LessonPosition", "command", "actions"],
             &["modes"],
             &["parts", "saved"],
@@ -96,6 +97,26 @@ fn practice_is_named_only_in_its_directories_and_in_the_lists() {
             "web/src/features/lessons.rs",
             "web/src/features/mod.rs"
         ]
+    );
+}
+
+#[test]
+fn one_file_writes_the_address_and_the_history() {
+    let calls = [
+        "_state_with_url(",
+        "push_state(",
+        "replace_state(",
+        "history.back(",
+        "set_hash(",
+        "location().assign(",
+    ];
+    let all = sources("web/src");
+    let writers = all
+        .iter()
+        .filter(|source| calls.iter().any(|call| source.text.contains(call)));
+    assert_eq!(
+        Vec::from_iter(writers.map(|source| &source.name[..])),
+        ["web/src/browser/host.rs"]
     );
 }
 

@@ -1,6 +1,6 @@
 //! Dialog with the recent runs, which can be opened again or deleted.
 
-use crate::browser::saved_runs;
+use crate::browser::locale;
 use crate::features::autosave::texts;
 use crate::i18n::{self, Language, language};
 use crate::ui::dialogs::Dialog;
@@ -31,7 +31,7 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
             <ul class="branch-list">
                 { for props.list.iter().map(|run| {
                     let started_at = run.started_at;
-                    let when = saved_runs::format_date(started_at, locale);
+                    let when = locale::format_date(started_at, locale);
                     let button = |name: &'static str, does: i18n::Text, onclick: Callback<u64>| html! {
                         <button type="button" class="button" data-command={name} aria-label={texts::recent_button(&does, &when)}
                                 onclick={onclick.reform(move |_: MouseEvent| started_at)}>{ does.now() }</button>

@@ -3,18 +3,6 @@
 use crate::i18n::Text;
 use raft_lab::say;
 
-pub const RUN_RESTORED: Text = Text::new(
-    "Your last run is open again, as you left it.",
-    "Dein letzter Lauf ist wieder offen, so wie du ihn verlassen hast.",
-);
-pub const SAVED_AFTER_CRASH: Text = Text::new(
-    "The page crashed last time. You can find your run under Recent runs.",
-    "Die Seite ist beim letzten Mal abgestürzt. Deinen Lauf findest du unter \u{201e}Letzte Läufe\u{201c}.",
-);
-pub const NOT_SAVED: Text = Text::new(
-    "This browser cannot store your run. Save it as a file before you leave.",
-    "Dieser Browser kann deinen Lauf nicht speichern. Sichere ihn als Datei, bevor du gehst.",
-);
 pub const RECENT_HELP: Text = Text::new(
     "The last runs that you started or opened. They are stored only in this browser.",
     "Die letzten Läufe, die du begonnen oder geöffnet hast. Sie sind nur in diesem Browser gespeichert.",

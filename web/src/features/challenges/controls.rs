@@ -33,7 +33,7 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Opti
     let (state, says) = match (game.loss(), is_over, game.is_demo()) {
         (Some(loss), ..) => ("foul", loss.to_owned()),
         (None, true, true) => ("shown", texts::SHOWN.to_owned()),
-        (None, true, false) => ("solved", i18n::solved(moves, challenge.par)),
+        (None, true, false) => ("solved", raft_lab::texts::solved(moves, challenge.par)),
         (None, false, _) => {
             let otherwise = if playing {
                 texts::TIME_RUNNING

@@ -1,10 +1,12 @@
 //! The state of the challenges: the user's results, and the open task.
 
-use crate::browser::storage;
 use crate::features::challenges::view::Challenges;
 use crate::features::page::Page;
 use crate::features::tour::view::Press;
 use raft_lab::Lab;
+use raft_lab::visit::best_result;
+use raft_lab::visit::host::Host;
+use std::rc::Rc;
 use yew::prelude::*;
 
 /// When any of this changes, the side panel returns to the task.
@@ -13,7 +15,7 @@ pub struct TaskState {
     number: Option<usize>,
     hints: usize,
     is_demo: bool,
-    pub is_solved: bool,
+    is_solved: bool,
 }
 
 impl TaskState {
@@ -27,7 +29,7 @@ impl TaskState {
     }
 }
 
-pub fn dialog(page: &Page, onpress: &Callback<Press>) -> Html {
-    let solved = Callback::from(|name: String| storage::solved(&name));
-    html! { <Challenges {solved} onstart={onpress.reform(Press::Challenge)} onclose={page.onclose()} /> }
+pub fn list(page: &Page, host: Rc<dyn Host>, onpress: &Callback<Press>) -> Html {
+    let solved = Callback::from(move |name: String| best_result(&name, &*host));
+    html! { <Challenges {solved} onstart={onpress.reform(Press::Challenge)} onclose={page.onleave()} /> }
 }

@@ -11,6 +11,7 @@ use crate::i18n::language;
 use raft_lab::command::Command;
 use raft_lab::modes::challenge::name_of;
 
+use raft_lab::modes::presentation::Section;
 use raft_lab::texts as lab_texts;
 use raft_lessons::Kind;
 use web_sys::Element;
@@ -65,8 +66,8 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
                 }
                 { button("course-again", tour_texts::AGAIN, "quiet-button", Press::TryAgain, onpress) }
                 if !page.embedded {
-                    { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Challenges, onpress) }
-                    { button("course-take-over", tour_texts::TAKE_OVER, "quiet-button", Press::TakeOver, onpress) }
+                    { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Section(Section::Challenge), onpress) }
+                    { button("course-take-over", crate::i18n::OPEN_IN_LAB, "quiet-button", Press::TakeOver, onpress) }
                 }
             </div>
         </div>

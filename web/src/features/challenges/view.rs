@@ -1,6 +1,5 @@
 //! Page with all challenges, from easy to hard.
 
-use crate::browser::address;
 use crate::features::challenges::content::Difficulty;
 use crate::features::challenges::texts as words;
 use crate::features::tour::view::invitations;
@@ -30,9 +29,8 @@ pub fn Challenges(props: &ChallengesProps) -> Html {
         let best = props.solved.emit(challenge.name.clone());
         card_view(*number, challenge, best, &props.onstart)
     };
-    let onopen = Callback::from(|name: &'static str| address::set_fragment(Some(name)));
     html! {
-        <CardsPage name="challenges" title={words::TITLE.now()} says={words::DESCRIPTION.now()} {onopen} onclose={props.onclose.clone()}>
+        <CardsPage name="challenges" title={words::TITLE.now()} says={words::DESCRIPTION.now()} onclose={props.onclose.clone()}>
             { invitations() }
             <ol class="cards">{ for all.iter().map(card) }</ol>
         </CardsPage>

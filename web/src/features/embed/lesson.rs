@@ -1,9 +1,7 @@
 //! What readers can do with a lesson in a frame, which has no lab and no dialogs to lead them to.
 
-use crate::browser::address;
 use crate::features::request::Reply;
-use crate::features::runs::Runs;
-use crate::features::tour::state::{self as tour, Tour};
+use crate::features::tour::state as tour;
 use crate::features::tour::view::Press;
 use raft_lab::Lab;
 use raft_lab::modes::chapter::OpenChapter;
@@ -11,7 +9,7 @@ use raft_lab::modes::chapter::OpenChapter;
 use raft_lessons::{Kind, LessonAction, Progress};
 
 /// Handles a button of the lesson's panel. Ignores those that leave the lesson.
-pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply {
+pub fn press(press: Press, lab: &mut Lab) -> Reply {
     let stays_in_lesson = match press {
         Press::Continue => !has_ended(lab),
         Press::Back => tour::before_chapter(lab).is_none(),
@@ -21,8 +19,7 @@ pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply
     if !stays_in_lesson {
         return Reply::NOTHING;
     }
-    // A frame shares its history with the host page, whose Back button must not walk through the steps.
-    address::without_history_entry(|| tour.update(tour::Msg::Press(press), lab, runs, false))
+    tour::press(press, lab)
 }
 
 /// Returns `true` if the last step of a chapter is complete.

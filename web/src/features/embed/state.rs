@@ -11,7 +11,6 @@ use crate::features::embed::talk::{
 use crate::features::embed::texts;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
-use crate::features::runs::embedding::Embed;
 use crate::features::table::content::Row;
 use crate::features::timeline::content::TimelineView;
 use crate::features::timeline::state as timeline;
@@ -23,7 +22,8 @@ use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
 use raft_lab::story::caption::Caption;
-use raft_sim::link::Link;
+use raft_lab::visit::Visit;
+use raft_lab::visit::embedding::Embed;
 use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -81,11 +81,11 @@ impl Embedded {
         }
     }
 
-    /// `ready` is false while the run is still loading.
-    pub fn update(&mut self, msg: Msg, lab: &mut Lab, ready: bool) -> Reply {
+    pub fn update(&mut self, msg: Msg, visit: &mut Visit) -> Reply {
+        let (ready, lab) = (visit.is_ready(), &mut visit.lab);
         match msg {
             Msg::InView(in_view) => self.in_view = in_view,
-            Msg::UpdateFullPageLink => self.update_full_page_link(lab),
+            Msg::UpdateFullPageLink => self.update_full_page_link(visit),
             Msg::SendState => {
                 self.throttle.timer_fired();
                 self.notify_host(lab, ready);
@@ -164,20 +164,8 @@ impl Embedded {
 
     /// Updates the link to the full page, so that it opens the same run at the current event, or the same
     /// step of a lesson.
-    fn update_full_page_link(&self, lab: &Lab) {
-        let Some(link) = self.full_page_link.cast::<Element>() else {
-            return;
-        };
-        if lab.is_in_lesson() {
-            let _ = link.set_attribute("href", &(address::page() + "#" + &address::fragment()));
-            return;
-        }
-        let run = Link {
-            recording: lab.recording(),
-            event: lab.event(),
-        };
-        // This cannot fail: the run came from a link, so it is short enough for a link.
-        if let Ok(fragment) = run.to_fragment_with(lab.history().note()) {
+    fn update_full_page_link(&self, visit: &Visit) {
+        if let (Some(link), Ok(fragment)) = (self.full_page_link.cast::<Element>(), visit.link_for_frame()) {
             let _ = link.set_attribute("href", &(address::page() + "#" + &fragment));
         }
     }

@@ -5,8 +5,8 @@
 //! author of the host page.
 
 use crate::features::embed::texts;
-use crate::features::runs::start::shown;
 use raft_lab::playback::clock::Speed;
+use raft_lab::visit::start::shown;
 use raft_sim::{Cluster, EventId, Instant, Observed, letter};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};

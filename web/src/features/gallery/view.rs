@@ -13,28 +13,17 @@ use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::with_capital;
 use raft_lab::modes::card::{Card, DisabledRule};
+use raft_lab::visit::Cards;
 use raft_sim::goal::Goal;
 use raft_sim::{EventId, Invariant, Recording};
 use raftarium_finder::SearchRequest;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Loading state of the cards.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub enum GalleryCache {
-    /// Not requested yet.
-    #[default]
-    Empty,
-    Loading,
-    Failed,
-    Loaded(Vec<Rc<Card>>),
-}
-
 /// A button or card that was pressed in the gallery.
 #[derive(Clone, Debug)]
 pub enum GalleryAction {
-    /// Show this card, or all cards.
-    Show(Option<String>),
+    ShowAll,
     /// Load the cards again.
     Fetch,
     /// Open a card at its first step.
@@ -45,7 +34,7 @@ pub enum GalleryAction {
 
 #[derive(Properties, PartialEq)]
 pub struct GalleryProps {
-    pub cache: GalleryCache,
+    pub cache: Cards,
     /// A link above the cards.
     pub invitation: Html,
     pub onpress: Callback<GalleryAction>,
@@ -56,29 +45,29 @@ pub struct GalleryProps {
 #[component]
 pub fn Gallery(props: &GalleryProps) -> Html {
     let cards = match &props.cache {
-        GalleryCache::Loaded(cards) => cards.clone(),
+        Cards::Loaded(cards) => cards.clone(),
         _ => Vec::new(),
     };
     let names = cards.iter().map(|card| card.name.clone()).collect();
     let onpress = &props.onpress;
     let body = match &props.cache {
-        GalleryCache::Empty | GalleryCache::Loading => {
+        Cards::Empty | Cards::Loading => {
             html! { <p role="status">{ words::LOADING.now() }</p> }
         }
-        GalleryCache::Failed => html! {
+        Cards::Failed => html! {
             <div role="alert">
                 <p>{ words::NOT_LOADED.now() }</p>
                 <button type="button" class="button" data-command="gallery-again"
                         onclick={onpress.reform(|_: MouseEvent| GalleryAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
             </div>
         },
-        GalleryCache::Loaded(cards) => {
+        Cards::Loaded(cards) => {
             html! { <ol class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ol> }
         }
     };
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
-        <CardsPage name="gallery" title={Command::Gallery.label().now()} says={words::GALLERY_HELP.now()} onopen={Callback::noop()}
+        <CardsPage name="gallery" title={Command::Gallery.label().now()} says={words::GALLERY_HELP.now()}
                    onclose={props.onclose.clone()}>
             { props.invitation.clone() }
             { body }
@@ -200,7 +189,7 @@ impl Component for CardDialog {
                              props.onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared)))) }
                     { button("card-compare", words::COMPARE_WITH_RAFT, false,
                              props.onpress.reform(move |_| GalleryAction::Compare(Rc::clone(&compared)))) }
-                    { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| GalleryAction::Show(None))) }
+                    { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| GalleryAction::ShowAll)) }
                 </div>
             </Dialog>
         }

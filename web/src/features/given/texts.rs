@@ -4,7 +4,6 @@ use crate::i18n::{Text, language};
 use raft_lab::say;
 use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, Reading, TableError};
 
-pub const LOGS: Text = Text::same("Logs");
 pub(super) const FORMAT: Text = Text::new(
     "A line for each node, a term for each entry, “-” for an empty log. A line may end in “stopped” or “term 5”.",
     "Eine Zeile je Knoten, ein Term je Eintrag, „-“ für ein leeres Log. Am Zeilenende darf „gestoppt“ oder „Term 5“ stehen.",
@@ -24,17 +23,6 @@ const BREAKS_NO_RULE: Text = Text::new("No rule of logs is broken.", "Keine Log-
 pub(super) fn good_text(reading: Option<&Reading>) -> String {
     let read = reading.map(|reading| reading.sentence(language()) + " ");
     read.unwrap_or_default() + BREAKS_NO_RULE.now()
-}
-
-pub(super) fn bad_text(error: &TableError) -> String {
-    let sentence = error.sentence(language());
-    match error.section() {
-        Some(_) => say!(
-            "These logs cannot occur. {sentence}",
-            "Diese Logs können nicht vorkommen. {sentence}"
-        ),
-        None => sentence,
-    }
 }
 
 pub(super) fn bad_cluster(error: &TableError) -> String {

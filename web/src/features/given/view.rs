@@ -1,12 +1,15 @@
-//! The panel with the table's text.
+//! The editor, which takes the place of the network, and the buttons that lead out of a proof.
 
-use crate::features::given::state::{Editor, Msg, Problem};
+use crate::features::command_button::CommandButton;
+use crate::features::given::state::Msg;
 use crate::features::given::texts;
-use crate::i18n::{HOW_COULD_THEY_ARISE, Text};
+use crate::features::page::Page;
+use crate::features::request::Request;
+use crate::i18n::{HOW_COULD_THEY_ARISE, OPEN_IN_LAB, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
-use raft_lab::modes::given::texts::{IGNORES_YOUR_RULES, verdict, votes};
-use raft_lab::modes::given::{self, Question};
+use raft_lab::modes::given::texts::{LOGS, bad_table, verdict, votes};
+use raft_lab::modes::place::Question;
 use raft_lab::modes::proof::Proof;
 use raft_sim::given::TableError;
 use raft_sim::{NodeId, node_name};
@@ -14,77 +17,64 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-impl Editor {
-    pub fn view(&self, lab: &Lab, send: &Callback<Msg>) -> Html {
-        let table = given::origin(lab.history()).filter(|_| self.problem.is_none());
-        let on = |msg: Msg| send.reform(move |_: MouseEvent| msg.clone());
-        let button = |name: &'static str, class: &'static str, label: Text, msg: Msg| {
-            let disabled = table.is_none() && matches!(msg, Msg::Ask(_) | Msg::AskHistory | Msg::Run);
-            html! { <button type="button" {class} data-command={name} {disabled} onclick={on(msg)}>{ label.now() }</button> }
-        };
-        let command =
-            |command: Command, class| button(command.name(), class, command.label(), Msg::Command(command));
-        let has_left = given::origin(lab.history()).is_some() && !given::is_at_table(lab.history());
-        // One button takes the place of the other, so the focus stays.
-        let (main, edit) = if has_left {
-            (
-                command(Command::BackToTable, "button strong"),
-                command(Command::EditLogs, "button"),
-            )
-        } else {
-            (
-                button("run-from-here", "button strong", texts::RUN_FROM_HERE, Msg::Run),
-                Html::default(),
-            )
-        };
-        let examples = texts::EXAMPLES
-            .map(|(label, text)| button("logs-example", "button", label, Msg::Text(text.to_owned())));
-        let (status, cells) = match &self.problem {
-            Some(Problem::Text(error)) => (texts::bad_text(error), marked_rows(error)),
-            Some(Problem::Cluster(error)) => (texts::bad_cluster(error), Html::default()),
-            None if lab.modes().given.answers_ignore_deviations(lab.history()) => {
-                (IGNORES_YOUR_RULES.into(), Html::default())
-            }
-            None => (texts::good_text(self.reading.as_ref()), Html::default()),
-        };
-        let elections = lab.modes().given.candidates(lab.history()).iter().filter_map(|one| {
-            let verdict = verdict(table?, one);
-            Some(html! {
-                <button type="button" class="button" data-command="watch-election" onclick={on(Msg::Prove(Proof::Election(one.node)))}>
-                    <b>{ verdict + " " }</b>{ votes(one) }
-                </button>
-            })
-        });
-        let oninput = send.reform(|event: InputEvent| text_input(&event));
-        let send = send.clone();
-        let onkeydown = Callback::from(move |event: KeyboardEvent| {
-            if let Some(by) = undo_step(&event) {
-                event.prevent_default();
-                send.emit(Msg::Step(by));
-            }
-        });
-        let breaks_rule = matches!(&self.problem, Some(Problem::Text(error)) if error.section().is_some());
-        let invalid = matches!(self.problem, Some(Problem::Text(_))).then_some("true");
+pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
+    let logs = lab.modes().logs()?;
+    let error = logs.reading().and_then(|reading| reading.as_ref().err());
+    let on = |msg: Msg| send.reform(move |_: MouseEvent| msg.clone());
+    let button = |name: &'static str, class: &'static str, label: Text, msg: Msg| {
+        let disabled = error.is_some() && !matches!(msg, Msg::Text(_));
+        html! { <button type="button" {class} data-command={name} {disabled} onclick={on(msg)}>{ label.now() }</button> }
+    };
+    let examples = texts::EXAMPLES
+        .map(|(label, text)| button("logs-example", "button", label, Msg::Text(text.to_owned())));
+    let status = error.map_or_else(
+        || texts::good_text(logs.reading().and_then(|reading| reading.as_ref().ok())),
+        bad_table,
+    );
+    let elections = logs.candidates().iter().map(|one| {
         html! {
-            <div class="logs-editor">
-                <textarea class="field" data-field="logs" data-logs="" value={self.text.clone()} {oninput} {onkeydown} wrap="off" spellcheck="false"
-                          autocapitalize="off" autocorrect="off" aria-label={texts::LOGS.now()} aria-invalid={invalid} aria-describedby="logs-status logs-format" />
-                <div class="logs-buttons">
-                    <div role="group" aria-label={texts::EXAMPLES_NAME.now()}>{ for examples }</div>
-                    { button("who-can-win", "button", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
-                    { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
-                    { button("logs-history", "button", HOW_COULD_THEY_ARISE, Msg::AskHistory) }
-                    { main }
-                </div>
-                <div class="logs-votes">{ for elections }</div>
-                <div class="logs-status">
-                    <p id="logs-status" role="status" data-occurs={breaks_rule.then_some("no")} class={self.problem.is_some().then_some("fault")}>{ status }</p>
-                    { cells }
-                    { edit }
-                </div>
-                <p id="logs-format" class="quiet">{ texts::FORMAT.now() }</p>
-            </div>
+            <button type="button" class="button" data-command="watch-election" onclick={on(Msg::Prove(Proof::Election(one.node)))}>
+                <b>{ verdict(logs.table(), one) + " " }</b>{ votes(one) }
+            </button>
         }
+    });
+    let oninput = send.reform(|event: InputEvent| text_input(&event));
+    let undo = send.clone();
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if let Some(by) = undo_step(&event) {
+            event.prevent_default();
+            undo.emit(Msg::Step(by));
+        }
+    });
+    let breaks_rule = error.is_some_and(|error| error.section().is_some());
+    Some(html! {
+        <section class="logs-editor" aria-label={LOGS.now()}>
+            <div class="logs-examples" role="group" aria-label={texts::EXAMPLES_NAME.now()}>
+                { for examples }{ button("run-from-here", "button", texts::RUN_FROM_HERE, Msg::Run) }
+            </div>
+            <textarea class="field" data-field="logs" data-logs="" value={logs.text().to_owned()} {oninput} {onkeydown} wrap="off" spellcheck="false"
+                      autocapitalize="off" autocorrect="off" aria-label={LOGS.now()} aria-invalid={error.map(|_| "true")} aria-describedby="logs-status logs-format" />
+            <div class="logs-status">
+                <p id="logs-status" role="status" data-occurs={breaks_rule.then_some("no")} class={error.map_or("quiet", |_| "fault")}>{ status }</p>
+                { for error.map(marked_rows) }
+            </div>
+            <div class="logs-questions">
+                { button("who-can-win", "button", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
+                { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
+                { button("logs-history", "button", HOW_COULD_THEY_ARISE, Msg::AskHistory) }
+            </div>
+            <div class="logs-votes">{ for elections }</div>
+            <p id="logs-format" class="quiet">{ texts::FORMAT.now() }</p>
+        </section>
+    })
+}
+
+pub fn proof_buttons(page: &Page) -> Html {
+    html! {
+        <div class="scenes">
+            <CommandButton command={Command::BackToTable} facts={page.facts} class="scene strong" onclick={page.on(Request::Command)} />
+            <button type="button" class="button scene" data-command="course-take-over" onclick={page.on(|_: MouseEvent| Request::OpenInLab)}>{ OPEN_IN_LAB.now() }</button>
+        </div>
     }
 }
 

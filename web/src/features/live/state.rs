@@ -5,12 +5,12 @@ use crate::browser::ask::{self, RequestError};
 use crate::browser::set_timeout;
 use crate::features::live::texts;
 use crate::features::live::view::LiveView;
-use crate::features::opening;
 use crate::features::request::{Reply, Request};
-use crate::features::runs::Runs;
 use crate::features::trace;
 use raft_lab::Lab;
+use raft_lab::modes::place::Place;
 use raft_lab::modes::real::RealAction;
+use raft_lab::visit::runs::Runs;
 use raft_lessons::{Lesson, LessonLink};
 use raft_tape::{Feed, Incident, Trace};
 use yew::Callback;
@@ -209,7 +209,8 @@ impl Live {
         if let Some(text) = response.as_deref().ok().and_then(served_lesson) {
             self.connection = None;
             lab.change(|_, modes| modes.real.end_live());
-            return Reply::from(Request::ShowAll).and(Request::OpenLesson(LessonLink { text, stop: None }));
+            return Reply::from(Request::ShowAll)
+                .and(Request::go_to(Place::Lesson(LessonLink { text, stop: None })));
         }
         let was_preparing = lab.modes().real.is_preparing();
         let taken = response.map(|bytes| {
@@ -254,7 +255,7 @@ impl Live {
             set_timeout(0, move || send.emit(Msg::Prepare));
             return self.connection.is_none();
         }
-        opening::leave_run(lab);
+        lab.leave_opening();
         true
     }
 
@@ -297,11 +298,8 @@ impl Live {
 
     /// Opens an incident file.
     pub fn open_incident(&self, bytes: &[u8], lab: &mut Lab, runs: &mut Runs) {
-        // Save the current run, because the incident replaces it.
-        runs.before_new_run(lab);
-        runs.autosave.forget_last();
-        runs.unlink(lab);
-        match lab.change(|parts, modes| modes.real.open_incident(parts, bytes)) {
+        let open = |lab: &mut Lab| lab.change(|parts, modes| modes.real.open_incident(parts, bytes));
+        match runs.replace_in_lab(lab, open) {
             Ok(()) => {
                 self.prepare(lab);
             }

@@ -2,7 +2,7 @@
 //! simulation or an incident. It also contains a button that returns to the present, and a switch between
 //! watching and acting.
 
-use crate::browser::saved_runs;
+use crate::browser::locale;
 use crate::features::command_button::CommandButton;
 use crate::features::live::state::Msg;
 use crate::features::live::texts;
@@ -64,7 +64,7 @@ pub fn LiveBanner(props: &LiveBannerProps) -> Html {
     let (time, date) = match *moment {
         Moment::Past { at, .. } | Moment::Incident { at } => (
             time_of_day(at),
-            Some(texts::local_time(&saved_runs::format_date(at, code))),
+            Some(texts::local_time(&locale::format_date(at, code))),
         ),
         Moment::Opening | Moment::Present | Moment::WhatIf => (String::new(), None),
     };

@@ -7,6 +7,7 @@ use crate::features::opening;
 use crate::i18n;
 use crate::ui::icons::{Icon, mark};
 use raft_lab::command::{Command, Facts};
+use raft_lab::modes::place::Place;
 use raft_lab::modes::presentation::Section;
 use yew::prelude::*;
 
@@ -44,7 +45,7 @@ pub fn Header(props: &HeaderProps) -> Html {
         <header class="top">
             <h1 class="name">
                 if props.section.is_none() || props.facts.real.live { { mark() }{ i18n::NAME } } else {
-                    <a href={format!("#{}", opening::ADDRESS)} data-command="opening" title={opening::texts::TO_OPENING.now()}>{ mark() }{ i18n::NAME }</a>
+                    <a href={format!("#{}", Place::Opening.fragment())} data-command="opening" title={opening::texts::TO_OPENING.now()}>{ mark() }{ i18n::NAME }</a>
                 }
             </h1>
             if !props.compact && !props.facts.real.live { { sections(props.section, &props.onsection) } }
@@ -67,19 +68,12 @@ pub fn Header(props: &HeaderProps) -> Html {
 
 /// The navigation between the main parts of the page. `at` is `None` in the opening.
 fn sections(at: Option<Section>, onsection: &Callback<Section>) -> Html {
-    let button = |name: &'static str, section: Section| {
+    let button = |section: Section| {
+        let command = Command::for_section(section);
         html! {
-            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == Some(section)).then_some("page")}
-                    onclick={onsection.reform(move |_: MouseEvent| section)}>{ Command::for_section(section).label().now() }</button>
+            <button type="button" class="button quiet-button" data-place={command.name()} aria-current={(at == Some(section)).then_some("page")}
+                    onclick={onsection.reform(move |_: MouseEvent| section)}>{ command.label().now() }</button>
         }
     };
-    html! {
-        <nav class="places" aria-label={texts::SECTIONS.now()}>
-            { button("tour", Section::Tour) }
-            // The opening has its own button for the lab.
-            if at.is_some() { { button("lab", Section::Lab) } }
-            { button("gallery", Section::Gallery) }
-            { button("challenges", Section::Challenge) }
-        </nav>
-    }
+    html! { <nav class="places" aria-label={texts::SECTIONS.now()}>{ for Section::ALL.map(button) }</nav> }
 }

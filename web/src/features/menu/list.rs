@@ -6,13 +6,14 @@ use crate::ui::dialogs::Dialog;
 use crate::ui::icons::Icon;
 use crate::ui::widgets::{element_of, focus, focused_among};
 use raft_lab::command::{Command, Entry, Facts, Group, key_name};
+use raft_lab::modes::presentation::Section;
 use raft_sim::Settings;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct MenuProps {
-    /// True if the header has no room for the links to `SECTIONS`. The menu then contains them.
+    /// True if the header has no room for the links to the sections. The menu then contains them.
     pub compact: bool,
     pub seed: u64,
     /// The state that determines which commands are available.
@@ -30,13 +31,11 @@ const TYPEAHEAD_MILLIS: f64 = 700.0;
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 /// The address of the repository, which the release workflow knows.
 const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
-/// The commands that open the main parts of the page.
-const SECTIONS: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
 /// The most used commands, in groups.
 const COMMON_COMMANDS: [&[Command]; 3] = [
     &[Command::StartFresh, Command::RecentRuns, Command::Open],
     &[
-        Command::EditLogs,
+        Command::Summary,
         Command::Spacetime,
         Command::Settings,
         Command::Theme,
@@ -111,7 +110,8 @@ pub fn Menu(props: &MenuProps) -> Html {
         };
         Group::ALL.into_iter().map(group).collect::<Html>()
     } else {
-        let sections = (props.compact && !props.facts.real.live).then_some(SECTIONS.as_slice());
+        let sections = Section::ALL.map(Command::for_section);
+        let sections = (props.compact && !props.facts.real.live).then_some(sections.as_slice());
         let fits = |command: &&Command| props.facts.real.refusal(**command).is_none();
         let groups = sections.into_iter().chain(COMMON_COMMANDS);
         let groups = groups.filter(|commands| commands.iter().any(|command| fits(&command)));

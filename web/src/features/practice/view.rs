@@ -1,12 +1,15 @@
 //! The question, its answers and the feedback. Each has a fixed place, so that no button moves under the pointer.
 
+use crate::browser;
 use crate::features::page::Page;
-use crate::features::practice::address::go_to_new_round;
 use crate::features::practice::texts;
+use crate::features::request::Request;
 use crate::features::tour::view::{Press, button};
 use crate::ui::widgets::focus;
 use raft_lab::command::Command;
+use raft_lab::modes::place::Place;
 use raft_lab::modes::practice::{Choice, Kind, Kinds, Plan, RoundView};
+use raft_lab::modes::presentation::Section;
 use raft_lab::story::caption::Caption;
 use web_sys::Element;
 use yew::prelude::*;
@@ -15,8 +18,10 @@ pub fn view(page: &Page, round: &RoundView, caption: &Caption, onpress: &Callbac
     // A single decision needs no story.
     let story =
         (round.is_watching && matches!(round.kind, Kind::Winners | Kind::Safe)).then(|| caption.says.clone());
-    let is_embedded = page.embedded;
-    let onround = page.on(move |kinds| go_to_new_round(kinds, is_embedded));
+    let onround = page.on(|kinds| {
+        let plan = Plan::new(kinds, browser::new_seed().unwrap_or_default());
+        Request::go_to(Place::Listed(plan.address()))
+    });
     html! { <Panel round={round.clone()} {story} {onround} onpress={onpress.clone()} /> }
 }
 
@@ -130,7 +135,7 @@ fn end_buttons(missed: Kinds, onround: &Callback<Kinds>, onpress: &Callback<Pres
             } else {
                 { new("") }{ button("practice-more", texts::MORE, "strong", missed, onround) }
             }
-            { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Challenges, onpress) }
+            { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Section(Section::Challenge), onpress) }
         </>
     }
 }

@@ -1,6 +1,5 @@
 //! The controls that rewrite the open rule: prepared edits, the text field, the bet and the verdict.
 
-use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::rules::state::{Draft, Msg, RulesPanel};
 use crate::features::rules::texts;
@@ -143,7 +142,7 @@ impl RulesPanel {
             </p>
             { self.button("rule-strip", "strong", texts::SHOW_WHY, Box::new(|| Msg::ShowStrip)) }
             // The page of the strip has the same buttons.
-            if page.layout.overlay != Some(Overlay::Strip) {
+            if page.layout.full_page.is_none() {
                 { self.button("rule-watch", "", i18n::WATCH, Box::new(|| Msg::Watch)) }
                 { self.button("rule-share", "", Command::Share.label(), Box::new(|| Msg::Share)) }
             }

@@ -1,24 +1,24 @@
 //! The state of the tab: which rule is open, the text that is being typed, and the trial of the edits.
 
-use crate::browser::{self, saved_runs, storage};
-use crate::features::layout::{Layout, Overlay, Panel};
+use crate::browser::{self, storage};
+use crate::features::layout::{FullPage, Layout, Panel, StripOf};
 use crate::features::request::{Reply, Request};
 use crate::features::rules::texts;
 use crate::features::rules::trial::{Bet, Outcome, Trial, WorkerNews};
-use crate::features::runs::Runs;
-use crate::features::runs::found::{share, watch};
 use crate::ui::widgets::{focus, show_nearest};
 use raft_lab::Lab;
 use raft_lab::actions::rules::{current, edits_to_test, rewrite, set_switch};
+use raft_lab::command::Command;
 use raft_lab::conditions::deviations::Deviations;
 use raft_lab::format::shortened;
 use raft_lab::history::branches::BranchId;
 use raft_lab::story::rules::{self, Reading};
 use raft_lab::strip::Strip;
+use raft_lab::visit::runs::Runs;
 use raft_sim::edits::{Expression, ParseError, RuleName};
 use raft_sim::mutants::Mutant;
 use raft_sim::{Event, EventKind};
-use raft_sim::{EventId, Instant, Record};
+use raft_sim::{EventId, Instant, Record, Recording};
 use std::rc::Rc;
 use yew::Callback;
 
@@ -63,7 +63,7 @@ pub(super) struct Draft {
 
 impl Draft {
     fn restored() -> Option<Self> {
-        let saved = storage::rule_draft().filter(|_| saved_runs::is_reload())?;
+        let saved = storage::rule_draft().filter(|_| browser::is_return())?;
         let (rule, text) = saved.split_once(' ')?;
         Some(Self {
             rule: RuleName::named(rule)?,
@@ -95,6 +95,8 @@ pub struct RulesPanel {
     /// The latest edit whose names were typed in another spelling, and that text.
     pub(super) typed: Option<(Expression, String)>,
     pub(super) trial: Option<Trial>,
+    /// What the browser has stored of the latest trial.
+    saved_trial: Option<String>,
     /// `true` while the user can see the verdict, in the tab or as a strip.
     is_in_sight: bool,
     trials: u32,
@@ -107,16 +109,18 @@ pub struct RulesPanel {
 
 impl RulesPanel {
     pub fn new(send: Callback<Msg>) -> Self {
+        let draft = Draft::restored();
         Self {
-            open: None,
-            choice: Choice::Caption,
+            open: draft.as_ref().map(|draft| draft.rule),
+            choice: draft.as_ref().map_or(Choice::Caption, |_| Choice::User),
             stop: None,
             is_hovered: false,
             reading: None,
             read_in: None,
-            draft: Draft::restored(),
+            draft,
             typed: None,
             trial: None,
+            saved_trial: storage::trial(),
             is_in_sight: false,
             trials: 0,
             next_focus: None,
@@ -127,7 +131,17 @@ impl RulesPanel {
 
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         let changes_draft = matches!(msg, Msg::Type(_) | Msg::CancelTyping | Msg::Try(..));
+        let changes_trial = matches!(
+            msg,
+            Msg::Try(..) | Msg::Test | Msg::Bet(_) | Msg::CancelSearch | Msg::Worker(_)
+        );
         let reply = self.handle(msg, lab, runs);
+        if let Some(saved) = changes_trial.then(|| self.trial.as_ref().map(Trial::to_saved))
+            && saved != self.saved_trial
+        {
+            storage::save_trial(saved.as_deref());
+            self.saved_trial = saved;
+        }
         if changes_draft {
             storage::save_rule_draft(self.draft.as_ref().map(Draft::to_saved).as_deref());
         }
@@ -186,10 +200,13 @@ impl RulesPanel {
             Msg::ShowStrip => return self.show_strip(lab),
             // The button keeps the focus while the run waits.
             Msg::Watch if lab.caption().waits => return Request::Play(true).into(),
-            Msg::Watch | Msg::Share => {
-                let show = if matches!(msg, Msg::Watch) { watch } else { share };
-                return (self.strip(lab).cloned()).map_or(Reply::RENDER, |strip| show(&strip, lab, runs));
+            Msg::Watch => {
+                self.strip(lab)
+                    .cloned()
+                    .inspect(|strip| runs.open_strip(strip, lab));
+                return Reply::from(Request::RevealStage).and(Request::Play(true));
             }
+            Msg::Share => return Request::Command(Command::CopyLink).into(),
             Msg::Switch(switch, on) => {
                 self.choice = Choice::User;
                 set_switch(lab, switch, on);
@@ -200,7 +217,7 @@ impl RulesPanel {
     }
 
     /// Opens a rule until the user picks another one, or a sentence. With `None`, the caption decides again.
-    pub const fn choose(&mut self, rule: Option<RuleName>) {
+    const fn choose(&mut self, rule: Option<RuleName>) {
         self.open = rule;
         self.choice = if rule.is_some() {
             Choice::User
@@ -217,15 +234,6 @@ impl RulesPanel {
     /// Must be called when the user has clicked the sentence of an event.
     pub fn note_sentence(&mut self, event: EventId, lab: &Lab) {
         self.choice = Choice::Sentence(event, lab.now());
-    }
-
-    /// Shows the rule that the user was typing, or that of a run that was opened with an edit.
-    pub fn note_opened_run(&mut self, lab: &Lab, layout: &mut Layout) {
-        let edited = lab.cluster().edits().next().map(Expression::rule);
-        if let Some(rule) = self.draft.as_ref().map(|draft| draft.rule).or(edited) {
-            self.choose(Some(rule));
-            layout.tab = Panel::Rules;
-        }
     }
 
     fn try_text(&mut self, rule: RuleName, text: String, lab: &mut Lab) -> Reply {
@@ -305,18 +313,46 @@ impl RulesPanel {
         bet.map(String::from).unwrap_or_default() + &size.unwrap_or_default() + together + advice
     }
 
+    /// Returns the remark for the page of a strip, if that is the verdict about the cluster's rules.
+    pub fn remark_for(&self, lab: &Lab, strip: &Strip) -> Option<String> {
+        self.strip(lab)
+            .filter(|own| own.recording == strip.recording)
+            .map(|strip| self.remark(lab, strip))
+    }
+
+    /// Returns the run of the harm that the tab shows.
+    pub fn verdict<'a>(&'a self, lab: &'a Lab, layout: &Layout) -> Option<&'a Recording> {
+        let is_shown = layout.shows(Panel::Rules)
+            && lab.cluster().edits().any(|edit| Some(edit.rule()) == self.open)
+            && self.current_trial(lab).is_none_or(|trial| trial.bet.is_some());
+        self.strip(lab).filter(|_| is_shown)?.recording.as_ref()
+    }
+
     fn show_strip(&self, lab: &Lab) -> Reply {
-        self.strip(lab).map_or(Reply::RENDER, |strip| {
-            Request::ShowStrip(Rc::clone(strip), self.remark(lab, strip)).into()
+        let run = self.strip(lab).and_then(|strip| strip.recording.clone());
+        run.map_or(Reply::RENDER, |run| {
+            Request::ShowPage(FullPage::Strip(StripOf::Harm(Rc::new(run)))).into()
         })
     }
 
-    /// Lets the search go on only while its verdict can be seen. Must be called after each message.
-    pub fn follow_sight(&mut self, lab: &Lab, layout: &Layout, is_page_visible: bool) {
+    /// Opens the rule that the route names, and lets the search go on only while its verdict can be seen. Must be called
+    /// after each message.
+    pub fn follow_sight(&mut self, lab: &Lab, layout: &mut Layout, is_page_visible: bool) {
+        if let Some(rule) = layout.rule.take() {
+            self.choose(Some(self.draft.as_ref().map_or(rule, |draft| draft.rule)));
+        }
+        if self.trial.is_none() && self.saved_trial.is_some() && lab.cluster().is_edited() {
+            let (edits, send) = (Deviations::of(lab.cluster()).edits, self.send.reform(Msg::Worker));
+            self.trial = self
+                .saved_trial
+                .as_deref()
+                .and_then(|saved| Trial::restored(saved, edits, send));
+        }
         let is_edit_open = |trial: &Trial| trial.edits.iter().any(|edit| Some(edit.rule()) == self.open);
         self.is_in_sight = is_page_visible
             && layout.shows(Panel::Rules)
-            && matches!(layout.overlay, None | Some(Overlay::Strip))
+            && layout.overlay.is_none()
+            && matches!(layout.full_page, None | Some(FullPage::Strip(StripOf::Harm(_))))
             && self.current_trial(lab).is_some_and(is_edit_open);
         if let Some(trial) = &mut self.trial {
             trial.search_on(self.is_in_sight);
@@ -383,14 +419,5 @@ impl RulesPanel {
         if let Some(control) = control.and_then(find) {
             focus(&control);
         }
-    }
-}
-
-/// Reads the fragments `rules` and `rules/NAME` of an address. Returns `None` for any other.
-#[allow(clippy::option_option, reason = "the first names no rule")]
-pub fn route(fragment: &str) -> Option<Option<RuleName>> {
-    match fragment.strip_prefix("rules")? {
-        "" => Some(None),
-        rest => RuleName::named(rest.strip_prefix('/')?).map(Some),
     }
 }

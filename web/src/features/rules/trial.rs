@@ -25,6 +25,8 @@ pub enum Bet {
     Works,
 }
 
+const BETS: [Bet; 3] = [Bet::LosesData, Bet::GetsStuck, Bet::Works];
+
 /// News from a worker: the number of its trial, and its round.
 pub struct WorkerNews(u32, u32, News);
 
@@ -76,7 +78,13 @@ pub(super) struct Trial {
 
 impl Trial {
     pub(super) fn start(number: u32, edits: Vec<Expression>, send: Callback<WorkerNews>) -> Self {
-        let mut trial = Self {
+        let mut trial = Self::new(number, edits, send);
+        trial.start_round();
+        trial
+    }
+
+    const fn new(number: u32, edits: Vec<Expression>, send: Callback<WorkerNews>) -> Self {
+        Self {
             number,
             edits,
             bet: None,
@@ -88,9 +96,48 @@ impl Trial {
             later_millis: 0.0,
             counted_at: 0.0,
             send,
+        }
+    }
+
+    /// Returns the bet, the verdict and the edits as text.
+    pub(super) fn to_saved(&self) -> String {
+        let verdict = match &self.outcome {
+            Outcome::Harmful(strip) => strip
+                .recording
+                .as_ref()
+                .map(Recording::to_letters)
+                .unwrap_or_default(),
+            Outcome::NoFailure { runs } => runs.to_string(),
+            Outcome::Searching { .. } | Outcome::Failed(_) => String::new(),
         };
-        trial.start_round();
-        trial
+        let bet = self.bet.map_or(BETS.len(), |bet| bet as usize);
+        format!("{bet} {} {verdict}{}", self.was_stuck, text_of(&self.edits))
+    }
+
+    /// Returns the saved trial, if it is about these edits. A search that had no verdict yet begins again.
+    pub(super) fn restored(saved: &str, edits: Vec<Expression>, send: Callback<WorkerNews>) -> Option<Self> {
+        let (head, _) = saved.split_once('\n')?;
+        (saved[head.len()..] == text_of(&edits)).then_some(())?;
+        let [bet, was_stuck, verdict] = Vec::from_iter(head.split(' '))[..] else {
+            return None;
+        };
+        let mut trial = Self::new(0, edits, send);
+        (trial.bet, trial.was_stuck) = (BETS.get(bet.parse::<usize>().ok()?).copied(), was_stuck == "true");
+        let harm = || {
+            Strip::of_harm(&Recording::from_letters(verdict).ok()?)
+                .map(|strip| Outcome::Harmful(Rc::new(strip)))
+        };
+        trial.finished_runs = verdict.parse().unwrap_or(0);
+        match (trial.finished_runs > 0)
+            .then_some(Outcome::NoFailure {
+                runs: trial.finished_runs,
+            })
+            .or_else(harm)
+        {
+            Some(outcome) => (trial.outcome, trial.later_millis) = (outcome, LATER_ROUNDS_MILLIS),
+            None => trial.start_round(),
+        }
+        Some(trial)
     }
 
     fn start_round(&mut self) {
@@ -211,6 +258,13 @@ impl Trial {
             (Bet::Works | Bet::GetsStuck, Outcome::Harmful(_)) => texts::BET_LOST,
         })
     }
+}
+
+fn text_of(edits: &[Expression]) -> String {
+    edits
+        .iter()
+        .flat_map(|edit| ["\n", edit.rule().name(), " ", edit.text()])
+        .collect()
 }
 
 pub(super) fn is_unsafe(strip: &Strip) -> bool {

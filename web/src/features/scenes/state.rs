@@ -1,13 +1,12 @@
 //! Starting a scene, and returning from it to the previous run.
 
-use crate::browser::address;
 use crate::features::request::{Reply, Request};
-use crate::features::runs::Runs;
 use crate::features::scenes::texts;
 use crate::stage::Stage;
 use raft_lab::Lab;
 use raft_lab::actions::scene::{ShownScene, leave_scene, play_scene};
 use raft_lab::scenes::{Scene, SceneNodes};
+use raft_lab::visit::runs::Runs;
 
 #[derive(Default)]
 pub struct ScenePlayer {
@@ -19,15 +18,9 @@ pub struct ScenePlayer {
 
 impl ScenePlayer {
     pub fn play(&mut self, scene: Scene, lab: &mut Lab, runs: &mut Runs, stage: &Stage) -> Reply {
-        if lab.is_in_lesson() {
-            runs.go_home(lab);
-            address::set_fragment(None);
-        }
-        runs.unlink(lab);
-        runs.before_new_run(lab);
         let reply = Reply::from(Request::RevealStage).and(Request::ShowAll);
-        let nodes_before = lab.cluster().nodes();
-        let Some((shown_scene, scene_nodes)) = play_scene(lab, scene, self.shown_scene) else {
+        let play = |lab: &mut Lab| (lab.cluster().nodes(), play_scene(lab, scene, self.shown_scene));
+        let (nodes_before, Some((shown_scene, scene_nodes))) = runs.replace_in_lab(lab, play) else {
             lab.show_error(texts::FAILED);
             return reply;
         };
@@ -37,7 +30,6 @@ impl ScenePlayer {
             true => watch,
             false => format!("{} {watch}", texts::cluster_resized(nodes)),
         });
-        runs.after_new_run(lab);
         if let SceneNodes::SplitNetwork { minority, .. } | SceneNodes::TwoLeaders { minority, .. } =
             &scene_nodes
         {

@@ -2,7 +2,7 @@
 
 use crate::browser;
 use crate::features::command_button::CommandButton;
-use crate::features::layout::{Overlay, Panel};
+use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::request::Request;
 use crate::features::scenes::texts;
@@ -11,7 +11,6 @@ use crate::ui::dialogs::Dialog;
 use crate::ui::icons::Icon;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
-use raft_lab::modes::given;
 use raft_lab::scenes::Scene;
 use yew::prelude::*;
 
@@ -33,13 +32,8 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
                     onclick={page.on(move |_: MouseEvent| Request::Command(command))}>{ command.label().now() }</button>
         }
     };
-    let back = if page.facts.has_given_logs && !page.layout.shows(Panel::Logs) {
-        let command = if given::is_at_table(page.lab.history()) {
-            Command::EditLogs
-        } else {
-            Command::BackToTable
-        };
-        Some((command, command.label()))
+    let back = if page.facts.has_given_logs {
+        Some((Command::BackToTable, Command::BackToTable.label()))
     } else {
         shown
             .filter(|(_, back)| *back)

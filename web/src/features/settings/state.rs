@@ -4,7 +4,6 @@ use crate::features::command_button::CommandButton;
 use crate::features::page::Page;
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::{Reply, Request};
-use crate::features::runs::Runs;
 use crate::features::settings::texts;
 use crate::features::settings::view::SettingsPanel;
 use crate::ui::widgets::Switch;
@@ -14,6 +13,7 @@ use raft_lab::actions::replay::{replay_with, toggle};
 use raft_lab::command::Command;
 use raft_lab::conditions::presets::Preset;
 use raft_lab::conditions::rule::{Rule, current_settings};
+use raft_lab::visit::runs::Runs;
 use raft_sim::{Action, DiskSettings, LinkSettings, NodeId, Observed, Settings, Timing};
 use yew::prelude::*;
 
@@ -48,9 +48,9 @@ pub fn update(msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
     match msg {
         Msg::Begin(change, value) => {
             change(&mut settings, value);
-            return runs.restart(settings, lab.cluster().seed(), lab);
+            runs.restart(settings, lab.cluster().seed(), lab);
         }
-        Msg::Seed(seed) => return runs.restart(settings, seed, lab),
+        Msg::Seed(seed) => runs.restart(settings, seed, lab),
         Msg::Replay(change, value) => {
             change(&mut settings, value);
             replay_with(lab, settings);

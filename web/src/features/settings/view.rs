@@ -4,7 +4,6 @@
 use crate::browser::theme::Theme;
 use crate::features::command_button::CommandButton;
 use crate::features::inspector::view::{DiskSettingsForm, LinkSettingsForm, TimingSettingsForm, millis};
-use crate::features::runs::start::parse_seed;
 use crate::features::settings::cluster::features;
 use crate::features::settings::state::{Change, Msg};
 use crate::features::settings::texts as words;
@@ -14,6 +13,7 @@ use raft_lab::command::{Command, Facts};
 use raft_lab::conditions::presets::Preset;
 use raft_lab::conditions::rule::Rule;
 use raft_lab::conditions::texts as lab_texts;
+use raft_lab::visit::start::parse_seed;
 use raft_lessons::Kind;
 use raft_sim::{DiskSettings, LinkSettings, Micros, Settings, Timing};
 use web_sys::HtmlInputElement;

@@ -4,7 +4,6 @@ use crate::browser::{address, files, set_timeout};
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
-use crate::features::runs::Runs;
 use crate::features::share::caption::Caption;
 use crate::features::share::clip::{self, Clip};
 use crate::features::share::embed_code;
@@ -18,11 +17,11 @@ use crate::stage::scene::{Motion, Scene};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::seconds;
-use raft_lab::narration::notices::Offer;
-
+use raft_lab::narration::notices::Notice;
+use raft_lab::visit::Visit;
+use raft_lab::visit::share::Subject;
 use raft_sim::Saved;
 use raft_sim::goal::Goal;
-use raft_sim::link::{Link, LinkError};
 use web_sys::Blob;
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -41,10 +40,10 @@ const CLIP_SCALE: f64 = 1.5;
 /// Yew messages about exports.
 #[derive(Debug)]
 pub enum Msg {
-    /// The fragment of a link to the run, and true if the link was copied.
-    Copied(String, bool),
-    /// The embed code, and true if it was copied.
-    Embedded(String, bool),
+    /// A link or embed code is in the clipboard. The text confirms that.
+    Copied(String),
+    /// The browser has refused. The dialog lets the user copy by hand.
+    NotCopied(Overlay),
     /// The file name and the picture; `None` if the browser could not create it.
     PictureReady(String, Option<Blob>),
     /// The finished clip; `None` if the browser recorded nothing.
@@ -72,27 +71,11 @@ impl Export {
         }
     }
 
-    pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
-        let left_out = lab.branches().others().count();
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab) -> Reply {
         match msg {
             Msg::Annotation(annotation) => return moments::update(annotation, lab),
-            Msg::Copied(fragment, copied) => {
-                runs.linked = fragment.contains("run=");
-                address::set_fragment(Some(&fragment));
-                if !copied {
-                    return Request::Open(Overlay::Link(address::page() + "#" + &fragment)).into();
-                }
-                let text = if runs.linked {
-                    texts::link_copied(left_out)
-                } else if address::names_history(&fragment) {
-                    texts::ANSWER_COPIED.into()
-                } else {
-                    texts::ROUND_COPIED.into()
-                };
-                self.confirm_copy(text, lab);
-            }
-            Msg::Embedded(_, true) => self.confirm_copy(texts::embed_copied(left_out), lab),
-            Msg::Embedded(code, false) => return Request::Open(Overlay::Embed(code)).into(),
+            Msg::Copied(text) => self.confirm_copy(text, lab),
+            Msg::NotCopied(dialog) => return Request::Open(dialog).into(),
             Msg::ConfirmationExpired(text) => {
                 if lab.notice().is_some_and(|notice| notice.text == text) {
                     lab.dismiss();
@@ -111,11 +94,9 @@ impl Export {
         Reply::RENDER
     }
 
-    /// Runs a command that exports the run.
-    pub fn command(&mut self, command: Command, lab: &mut Lab, runs: &Runs, stage: &Stage, motion: Motion) {
+    /// Runs a command that saves a file.
+    pub fn command(&mut self, command: Command, lab: &mut Lab, stage: &Stage, motion: Motion) {
         match command {
-            Command::CopyLink => self.copy_link(lab, runs),
-            Command::CopyEmbed => self.copy_embed(lab),
             Command::Save => self.save(lab),
             Command::SaveTest => self.save_test(lab),
             Command::SaveSvg | Command::SavePng => match picture(lab, stage, motion) {
@@ -139,38 +120,38 @@ impl Export {
         }
     }
 
-    fn copy_link(&self, lab: &mut Lab, runs: &Runs) {
-        let own = lab.address().filter(|_| lab.presentation().shares_address);
-        let answer = Some(address::fragment()).filter(|named| address::names_history(named));
-        let Some(mut fragment) = own.or(answer).or_else(|| fragment(lab)) else {
-            return;
+    /// Copies the link to this subject. The error says why there is none.
+    pub fn copy_link(&self, subject: Subject, visit: &Visit) -> Result<(), Notice> {
+        let link = address::page() + "#" + &visit.link(subject)?;
+        let left_out = if subject == Subject::Run {
+            visit.lab.branches().others().count()
+        } else {
+            0
         };
-        if let Some(challenge) = runs.own_challenge(lab) {
-            fragment = fragment + "&" + &challenge;
-            if fragment.len() > Link::BYTES_MAX {
-                return lab.offer(i18n::link_too_long(Link::BYTES_MAX >> 10), &[Offer::Save]);
-            }
-        }
-        let send = self.send.clone();
-        spawn_local(async move {
-            let copied = files::copy(address::page() + "#" + &fragment).await;
-            send.emit(Msg::Copied(fragment, copied));
-        });
+        self.copy(link, texts::link_copied(subject.opens(), left_out), Overlay::Link);
+        Ok(())
     }
 
-    fn copy_embed(&self, lab: &mut Lab) {
-        // A link to the run would lose the sentences of a chapter. Its address has them.
-        let in_chapter = lab.modes().chapter().is_some();
-        let chapter = Some(address::fragment()).filter(|named| in_chapter && !named.is_empty());
-        let Some(fragment) = chapter.or_else(|| fragment(lab)) else {
-            return;
-        };
-        let title = texts::embed_title(lab.cluster().nodes());
-        let code = embed_code::code(&address::page(), &fragment, &title);
+    pub fn copy_embed(&self, visit: &Visit) -> Result<(), Notice> {
+        let title = texts::embed_title(visit.lab.cluster().nodes());
+        let code = embed_code::code(&address::page(), &visit.link_for_frame()?, &title);
+        self.copy(
+            code,
+            texts::embed_copied(visit.lab.branches().others().count()),
+            Overlay::Embed,
+        );
+        Ok(())
+    }
+
+    fn copy(&self, text: String, confirmation: String, dialog: fn(String) -> Overlay) {
         let send = self.send.clone();
         spawn_local(async move {
-            let copied = files::copy(code.clone()).await;
-            send.emit(Msg::Embedded(code, copied));
+            let is_copied = files::copy(text.clone()).await;
+            send.emit(if is_copied {
+                Msg::Copied(confirmation)
+            } else {
+                Msg::NotCopied(dialog(text))
+            });
         });
     }
 
@@ -296,21 +277,4 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
 fn file_name(lab: &Lab, extension: &str) -> String {
     let (seed, at) = (lab.cluster().seed(), lab.now().0 / 1_000);
     format!("raftarium-{seed:x}-{at}ms.{extension}")
-}
-
-/// Returns the run and the current event as the fragment of a link. If the run is too long for a link,
-/// suggests saving it as a file.
-fn fragment(lab: &mut Lab) -> Option<String> {
-    let link = Link {
-        recording: lab.recording(),
-        event: lab.event(),
-    };
-    match link.to_fragment_with(lab.history().note()) {
-        Ok(fragment) => return Some(fragment),
-        Err(LinkError::TooLong { most, .. }) => {
-            lab.offer(i18n::link_too_long(most >> 10), &[Offer::Save]);
-        }
-        Err(error) => lab.show_error(i18n::error_text(&error)),
-    }
-    None
 }

@@ -5,6 +5,7 @@ use crate::features::request::{Reply, Request};
 use crate::features::trace;
 use crate::i18n;
 use raft_lab::Lab;
+use raft_lab::modes::place::Place;
 use raft_lab::texts as lab_texts;
 use raft_lessons::{LessonLink, Opened as File};
 use raft_sim::Recording;
@@ -132,7 +133,7 @@ fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
     }
     Ok(
         match File::read(&bytes).map_err(|error| i18n::error_text(&error))? {
-            File::Lesson(text) => Request::OpenLesson(LessonLink { text, stop: None }),
+            File::Lesson(text) => Request::go_to(Place::Lesson(LessonLink { text, stop: None })),
             File::Recording(saved) => Request::OpenRun(Box::new(saved.recording), saved.event),
         },
     )

@@ -10,6 +10,7 @@ use crate::ui::icons::Icon;
 use crate::ui::widgets::TextField;
 use raft_lab::Lab;
 use raft_lab::format::seconds;
+use raft_lab::modes::place::Place;
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 use yew::prelude::*;
@@ -48,7 +49,7 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
                 .moments_as_lesson(&words::LESSON_TITLE, &words::LESSON_SUMMARY)
             {
                 Ok(text) if annotation == Annotation::Play => {
-                    return Request::OpenLesson(LessonLink { text, stop: None }).into();
+                    return Request::go_to(Place::Lesson(LessonLink { text, stop: None })).into();
                 }
                 Ok(text) => {
                     return Request::Download(

@@ -157,20 +157,16 @@ pub fn text_at(at: &str) -> String {
     say!("Text at {at}", "Text bei {at}")
 }
 
-pub fn link_copied(others: usize) -> String {
+pub const COPY_RUN: Text = Text::new("Copy link to the run", "Link zum Lauf kopieren");
+pub const COPY_RUN_HELP: Text = Text::new(
+    "It opens the run on the stage in the lab, at this event.",
+    "Er öffnet den Lauf auf der Bühne im Labor, bei diesem Ereignis.",
+);
+
+pub fn link_copied(opens: Text, others: usize) -> String {
     let other_branches_note = other_branches_note(others);
     say!(
-        "Link copied. It opens this run at this event.{other_branches_note}",
-        "Link kopiert. Er öffnet diesen Lauf bei diesem Ereignis.{other_branches_note}"
+        "Link copied. {opens}{other_branches_note}",
+        "Link kopiert. {opens}{other_branches_note}"
     )
 }
-
-pub const ROUND_COPIED: Text = Text::new(
-    "Link copied. It opens the same questions, without your answers.",
-    "Link kopiert. Er öffnet dieselben Fragen, ohne deine Antworten.",
-);
-
-pub(super) const ANSWER_COPIED: Text = Text::new(
-    "Link copied. It opens this answer.",
-    "Link kopiert. Er öffnet diese Antwort.",
-);

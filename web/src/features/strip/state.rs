@@ -1,16 +1,18 @@
 //! Which strip is shown, and what its buttons do.
 
 use crate::browser::files;
-use crate::features::layout::Overlay;
+use crate::features::layout::{FullPage, StripOf};
 use crate::features::request::{Reply, Request};
-use crate::features::runs::Runs;
-use crate::features::runs::found::{share, show_run, watch};
 use crate::features::strip::{picture, texts};
+use crate::i18n::language;
 use raft_lab::Lab;
 use raft_lab::command::Command;
-use raft_lab::modes::given::history_fragment;
+use raft_lab::modes::place::Place;
 use raft_lab::strip::Strip;
 use raft_lab::strip::history::Verdict;
+use raft_lab::visit::route::Route;
+use raft_lab::visit::runs::Runs;
+use raft_sim::Fingerprint;
 use raft_sim::given::Table;
 use std::rc::Rc;
 
@@ -34,8 +36,8 @@ pub struct StripPage {
     pub(super) strip: Option<Rc<Strip>>,
     /// The same actions with the paper's rules, while they are shown instead.
     pub(super) with_paper: Option<Rc<Strip>>,
-    /// What the verdict adds, such as the result of a bet.
-    pub(super) remark: String,
+    /// What the strip was made for. Back may lead from one run's strip to another's.
+    made_for: Option<(StripOf, Fingerprint, Option<Table>)>,
 }
 
 pub(super) fn later_table(strip: &Strip) -> Option<&Table> {
@@ -46,17 +48,33 @@ pub(super) fn later_table(strip: &Strip) -> Option<&Table> {
 }
 
 impl StripPage {
-    pub fn open(&mut self, strip: Rc<Strip>, remark: String) -> Reply {
-        *self = Self {
-            strip: Some(strip),
-            with_paper: None,
-            remark,
+    /// Makes the strip of the open page. Must be called after each message.
+    pub fn follow(&mut self, lab: &mut Lab, page: Option<&FullPage>) {
+        let Some(FullPage::Strip(of)) = page else {
+            return *self = Self::default();
         };
-        Request::Open(Overlay::Strip).into()
+        let made_for = Some((
+            of.clone(),
+            lab.cluster().fingerprint(),
+            lab.cluster().given().cloned(),
+        ));
+        if self.made_for != made_for
+            || self
+                .strip
+                .as_ref()
+                .is_some_and(|strip| strip.language != language())
+        {
+            let strip = match of {
+                StripOf::Run => Some(Rc::new(Strip::of(lab.run()))),
+                StripOf::Table => lab.change_logs(|logs, _| logs.history()),
+                StripOf::Harm(run) => Strip::of_harm(run).map(Rc::new),
+            };
+            (self.strip, self.with_paper, self.made_for) = (strip, None, made_for);
+        }
     }
 
-    pub fn summarise(&mut self, lab: &Lab) -> Reply {
-        self.open(Rc::new(Strip::of(lab.run())), String::new())
+    pub fn strip(&self) -> Option<&Strip> {
+        self.strip.as_deref()
     }
 
     pub(super) fn shown(&self) -> Option<&Rc<Strip>> {
@@ -66,24 +84,25 @@ impl StripPage {
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         match (msg, self.shown()) {
             (Msg::Found, _) if !runs.is_loading() && lab.cluster().violations().next().is_some() => {
-                self.summarise(lab)
+                Request::ShowPage(FullPage::Strip(StripOf::Run)).into()
             }
             (Msg::Found, _) | (_, None) => Reply::NOTHING,
-            (Msg::Watch, Some(strip)) => watch(strip, lab, runs),
-            (Msg::Share, Some(strip)) if strip.answer.is_some() => Request::Command(Command::CopyLink).into(),
+            (Msg::Watch, Some(strip)) => {
+                runs.open_strip(strip, lab);
+                Reply::from(Request::RevealStage).and(Request::Play(true))
+            }
+            (Msg::Share, _) => Request::Command(Command::CopyLink).into(),
             (Msg::Later, Some(strip)) => later_table(strip).map_or(Reply::NOTHING, |table| {
-                Request::GoTo(history_fragment(table)).into()
+                Request::GoTo(Route::from(Place::of_table(table)).under(FullPage::Strip(StripOf::Table)))
+                    .into()
             }),
             (Msg::GoTo(_), Some(strip)) if strip.answer.is_some() && strip.recording.is_none() => {
-                lab.back_to_table();
-                Request::CloseOverlay.into()
+                Request::ClosePage.into()
             }
-            (Msg::Share, Some(strip)) => share(strip, lab, runs),
             (Msg::GoTo(position), Some(strip)) => {
                 strip.panels.get(position).map_or(Reply::NOTHING, |panel| {
-                    show_run(strip, lab, runs)
-                        .and(Request::RevealStage)
-                        .and(Request::SeekEvent(panel.event))
+                    runs.open_strip(strip, lab);
+                    Reply::from(Request::RevealStage).and(Request::SeekEvent(panel.event))
                 })
             }
             (Msg::Save, Some(strip)) => {

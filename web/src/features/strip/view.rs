@@ -14,7 +14,8 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 impl StripPage {
-    pub fn view(&self, page: &Page, send: &Callback<Msg>) -> Html {
+    /// `remark` is what the verdict adds, such as the result of a bet.
+    pub fn view(&self, page: &Page, remark: String, send: &Callback<Msg>) -> Html {
         let Some(strip) = self.shown() else {
             return Html::default();
         };
@@ -56,12 +57,11 @@ impl StripPage {
             buttons.push(button("strip-save", texts::SAVE, Msg::Save));
         }
         let says = match strip.harm {
-            Some(_) => self.remark.clone(),
-            None if occurs.is_some() => texts::subtitle(strip) + " " + &self.remark,
+            Some(_) => remark,
             None => texts::subtitle(strip),
         };
         html! {
-            <CardsPage key={occurs.unwrap_or_default()} name="strip" title={strip.title.clone()} {says} {occurs} onopen={Callback::noop()} onclose={page.onclose()}>
+            <CardsPage key={occurs.unwrap_or_default()} name="strip" title={strip.title.clone()} {says} {occurs} onclose={page.onleave()}>
                 <p class="strip-rules">{ strip.rules.join("\n") }</p>
                 <Panels strip={Rc::clone(strip)} send={send.clone()} />
                 <div class="strip-foot"><p>{ texts::key(strip) }</p>{ for buttons }</div>

@@ -3,7 +3,7 @@
 pub mod announcement;
 pub(crate) mod caption;
 mod chapter;
-mod chapters;
+pub mod chapters;
 pub mod glossary;
 pub mod lesson;
 pub mod recap;

@@ -5,6 +5,7 @@ use crate::features::tour::view::{Press, invitations};
 use crate::i18n::Text;
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
+use raft_lab::modes::presentation::Section;
 use yew::prelude::*;
 
 fn next_steps() -> [(&'static str, Text, Text, Press); 4] {
@@ -14,15 +15,20 @@ fn next_steps() -> [(&'static str, Text, Text, Press); 4] {
             "gallery",
             Command::Gallery.label(),
             texts::RECAP_GALLERY,
-            Press::Gallery,
+            Press::Section(Section::Gallery),
         ),
         (
             "challenges",
             Command::Challenges.label(),
             texts::RECAP_CHALLENGES,
-            Press::Challenges,
+            Press::Section(Section::Challenge),
         ),
-        ("lab", Command::Lab.label(), texts::RECAP_LAB, Press::Lab),
+        (
+            "lab",
+            Command::Lab.label(),
+            texts::RECAP_LAB,
+            Press::Section(Section::Lab),
+        ),
     ]
 }
 

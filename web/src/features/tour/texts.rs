@@ -14,7 +14,6 @@ pub const TO_FIGURE_7: Text = Text::new(
 );
 pub const REPLAY: Text = Text::new("Replay this step", "Diesen Schritt wiederholen");
 pub const NEW_CLUSTER: Text = Text::new("A new cluster", "Ein neuer Cluster");
-pub const TAKE_OVER: Text = Text::new("Open in lab", "Ins Labor");
 pub const SHOW_ME: Text = Text::new("Show me", "Zeig es mir");
 pub const SHOWING: Text = Text::new("Watch: the solution is playing.", "Sieh zu: Die Lösung läuft.");
 pub const HINT: Text = Text::new("Hint", "Tipp");
@@ -30,10 +29,6 @@ pub const EXTRAS: Text = Text::same("Extras");
 pub const EXTRAS_HELP: Text = Text::new(
     "Disks, pre-vote, members, snapshots, reads, sessions, figure 7 and partial failures, in any order.",
     "Platten, Vorabstimmung, Mitglieder, Snapshots, Lesen, Sitzungen, Abbildung 7 und Teilausfälle, in beliebiger Folge.",
-);
-pub const NOT_LOADED: Text = Text::new(
-    "The tour could not be loaded. Check your connection and try again.",
-    "Die Tour konnte nicht geladen werden. Prüfe deine Verbindung und versuche es noch einmal.",
 );
 pub const GLOSSARY: Text = Text::new("Glossary", "Glossar");
 pub const GLOSSARY_SOURCES: Text = Text::new(

@@ -2,6 +2,7 @@
 
 use crate::i18n::Text;
 use raft_lab::modes::LISTED;
+use raft_lab::modes::presentation::Section;
 use yew::prelude::*;
 
 /// A button of the tour, a challenge or the navigation, named after what it does.
@@ -18,12 +19,10 @@ pub enum Press {
     Hint,
     /// Choose the answer with this index.
     Guess(usize),
-    /// Return to the run that the lab showed before.
-    Lab,
+    /// Do what the button in the header does.
+    Section(Section),
     /// Keep the run of the chapter or the challenge, and continue with it in the lab.
     TakeOver,
-    /// Open the list of chapters, or the first chapter if the user has not opened any yet.
-    Tour,
     /// Open the chapter with the first index, at the step with the second index.
     Chapter(usize, usize),
     /// Leave the chapter, and show how its table of logs could arise.
@@ -33,12 +32,6 @@ pub enum Press {
     CopySolution,
     /// Open the list of chapters.
     Chapters,
-    /// Open the summary that ends the tour.
-    Recap,
-    /// Open the list of challenges.
-    Challenges,
-    /// Open the gallery: runs in which a part of Raft is switched off.
-    Gallery,
     /// Open the glossary. If a word is given, mark it.
     Glossary(Option<&'static str>),
 }

@@ -3,7 +3,6 @@
 mod texts;
 pub mod view;
 
-use crate::features::layout::Overlay;
 use crate::features::request::Request;
 use raft_tape::Trace;
 use std::rc::Rc;
@@ -20,8 +19,9 @@ pub fn open(bytes: &[u8]) -> Result<Request, String> {
     let read = |json: wasm_bindgen::JsValue| {
         let labels = serde_wasm_bindgen::from_value(json.clone()).ok()?;
         let trace = serde_wasm_bindgen::from_value::<Trace>(json).ok()?;
-        trace.is_valid().then(|| Overlay::Trace(Rc::new(trace), labels))
+        trace
+            .is_valid()
+            .then(|| Request::OpenTrace(Rc::new(trace), labels))
     };
-    let overlay = json.and_then(read).ok_or_else(|| texts::UNREADABLE.to_owned())?;
-    Ok(Request::Open(overlay))
+    json.and_then(read).ok_or_else(|| texts::UNREADABLE.to_owned())
 }

@@ -62,7 +62,7 @@ pub fn TracePage(
     });
     html! {
         <CardsPage name="trace" title={format!("{} ({})", trace.title, trace.section)} says={trace.reason.clone()}
-                   onopen={Callback::noop()} onclose={onclose.clone()}>
+                   onclose={onclose.clone()}>
             <div class="trace">
                 if let Some(step) = trace.steps.get(selected) {
                     <figure>

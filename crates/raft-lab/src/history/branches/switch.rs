@@ -22,9 +22,9 @@ pub(crate) struct Acted {
 }
 
 impl History {
-    /// Returns the run of any branch, including the current one.
+    #[cfg(test)]
     pub(crate) fn run_of(&self, id: BranchId) -> Option<&Run> {
-        Some(self.branches.get_stored(id)?.run().unwrap_or(&self.run))
+        Some(self.branches.get(id)?.run().unwrap_or(&self.run))
     }
 
     /// Performs an action. It only extends a simulated run at its end. Anywhere else, the old run stays as a branch.
@@ -89,13 +89,6 @@ impl History {
             run.recollect();
             std::mem::replace(&mut self.run, run)
         }))
-    }
-
-    /// Drops the current branch, and returns to this one where it was left.
-    pub(crate) fn go_back_to(&mut self, id: BranchId) {
-        if let Some(run) = self.branches.go_back_to(id) {
-            self.replace(run);
-        }
     }
 
     /// Renames a branch. An empty name restores the default one.

@@ -4,7 +4,7 @@ use super::*;
 use crate::modes::challenge;
 use crate::modes::chapter::tour;
 use crate::playback::clock::Speed;
-use raft_sim::{Action, NodeId, Settings};
+use raft_sim::{Action, Instant, NodeId, Settings};
 
 fn lab(settings: Settings) -> Lab {
     Lab::new(settings, 7, Speed::default()).unwrap()

@@ -6,7 +6,7 @@ use crate::i18n;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour::{self, TOUR};
 use crate::playback::clock::Speed;
-use raft_sim::{Action, NodeId, Observed, Settings};
+use raft_sim::{Action, Instant, NodeId, Observed, Settings};
 
 fn lab() -> Lab {
     Lab::new(Settings::plain(), 7, Speed::default()).expect("the settings are valid")
@@ -32,7 +32,7 @@ fn own_challenge_has_no_address_of_a_built_in_one() {
     let mut lab = lab();
     let built_in = challenge::built_in(0).unwrap();
     lab.begin_challenge(built_in.clone(), Some(0));
-    let address = |lab: &Lab| lab.address();
+    let address = |lab: &Lab| lab.place().map(|place| place.fragment());
     assert_eq!(address(&lab), Some(format!("challenge/{}", built_in.name)));
     lab.begin_challenge(built_in, None);
     assert_eq!(address(&lab), None);
@@ -95,12 +95,7 @@ fn chapter_or_challenge_hides_other_branches_until_it_is_closed() {
         2,
         "a course that was left for another one is not kept"
     );
-    let saved = crate::saved::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
-    assert_eq!(
-        saved.recording(),
-        Some(&own_recording),
-        "the lab's own run outlasts the visit"
-    );
+    assert_eq!(lab.to_saved(1, ""), None, "it would overwrite the lab's own run");
     lab.change(|parts, _| parts.history.leave_lesson());
     assert_eq!(names(&lab).len(), 2);
     lab.switch_back();

@@ -1,10 +1,10 @@
 //! The answers about a table of logs. A pair is a caption with its second line.
 
-use crate::i18n::Text;
-use crate::modes::given::Proof;
+use crate::i18n::{Text, language};
+use crate::modes::proof::Proof;
 use crate::say;
 use crate::story::texts::names;
-use raft_sim::given::{Candidate, Row, Table};
+use raft_sim::given::{Candidate, Row, Table, TableError};
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{LogId, NodeId, Term, node_name};
 
@@ -17,21 +17,15 @@ pub(crate) const STARTS_HERE_WHY: Text = Text::new(
     "Jede Zelle zeigt den Term eines Eintrags. Kein Knoten weiß, was committet ist.",
 );
 
-pub(crate) const ABOUT_THE_TABLE: Text = Text::new(
-    "The answer is about the table, with every link working. What you did since stays as a branch.",
-    "Die Antwort gilt für die Tabelle, mit heilen Verbindungen. Was du seither getan hast, bleibt als Zweig.",
+pub const LOGS: Text = Text::same("Logs");
+pub(crate) const TABLE_ONLY: Text = Text::new(
+    "Here you edit the logs. To act on the cluster, press \u{201c}Run from here\u{201d}.",
+    "Hier bearbeitest du die Logs. Um den Cluster zu ändern, drücke \u{201e}Ab hier abspielen\u{201c}.",
 );
-pub const IGNORES_YOUR_RULES: Text = Text::new(
-    "Answers and their runs ignore the rules that you have changed.",
-    "Antworten und ihre Läufe ignorieren deine geänderten Regeln.",
+pub(crate) const WATCH_ONLY: Text = Text::new(
+    "This run is for watching. To change the cluster, open it in the lab.",
+    "Dieser Lauf ist zum Zuschauen. Um den Cluster zu ändern, öffne ihn im Labor.",
 );
-
-pub(crate) fn by_the_paper(answer: &str) -> String {
-    say!(
-        "By the paper’s rules: {answer}",
-        "Nach den Regeln des Papers: {answer}"
-    )
-}
 
 pub(crate) const PROOF_FAILED: Text = Text::new(
     "The run that shows this could not be played. That is a fault of Raftarium: please report it with this address.",
@@ -243,7 +237,7 @@ pub(crate) fn is_lost(table: &Table, LogId { term, index }: LogId, leader: NodeI
     )
 }
 
-pub(super) const WAY_TO_THE_TABLE: Text = Text::new("The way to the table", "Der Weg zur Tabelle");
+pub(crate) const WAY_TO_THE_TABLE: Text = Text::new("The way to the table", "Der Weg zur Tabelle");
 
 pub(super) fn end_of_term(term: u64, has_next: bool) -> String {
     match has_next {
@@ -252,5 +246,16 @@ pub(super) fn end_of_term(term: u64, has_next: bool) -> String {
             "Term {term}: these are the logs of the table.",
             "Term {term}: Das sind die Logs der Tabelle."
         ),
+    }
+}
+
+pub fn bad_table(error: &TableError) -> String {
+    let sentence = error.sentence(language());
+    match error.section() {
+        Some(_) => say!(
+            "These logs cannot occur. {sentence}",
+            "Diese Logs können nicht vorkommen. {sentence}"
+        ),
+        None => sentence,
     }
 }

@@ -65,6 +65,14 @@ pub struct Plan {
 impl Plan {
     pub const QUESTIONS: usize = 10;
 
+    /// Takes four digits of a random number, because those are easy to write on a board.
+    pub const fn new(kinds: Kinds, random: u64) -> Self {
+        Self {
+            seed: random & 0xffff,
+            kinds,
+        }
+    }
+
     /// Reads `practice/SEED`, or `practice/SEED/vote,commit`.
     pub fn from_address(fragment: &str) -> Option<Self> {
         let rest = fragment.strip_prefix("practice/")?;

@@ -11,7 +11,8 @@ use raft_sim::{Index, NodeId, Observed, Settings};
 
 fn lab_with(address: &str, progress: &str) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
-    lab.change(|parts, modes| open(parts, modes, Plan::from_address(address).unwrap(), progress));
+    lab.change(|parts, modes| modes.open(open(parts, address, 0)));
+    lab.resume(progress);
     lab
 }
 
@@ -182,16 +183,13 @@ fn reload_keeps_the_round_at_every_step() {
         if view.feedback.is_some() || view.kind.asks_for_set() {
             lab.go_on();
         }
-        let Some(Progress::ForReload(progress)) = lab.progress() else {
-            panic!("nothing is stored");
-        };
-        let reloaded = lab_with(&lab.address().unwrap(), &progress);
+        let reloaded = lab_with(&lab.place().unwrap().fragment(), &lab.progress());
         assert_eq!(round(&reloaded).view(), round(&lab).view());
         assert_eq!(reloaded.cluster().fingerprint(), lab.cluster().fingerprint());
     }
     let kinds = round(&lab).view().missed;
-    lab.change(|parts, modes| open(parts, modes, Plan { seed: 1, kinds }, "no/progress/at all"));
-    let plan = Plan::from_address(&lab.address().unwrap()).unwrap();
+    let lab = lab_with(&Plan { seed: 1, kinds }.address(), "no/progress/at all");
+    let plan = Plan::from_address(&lab.place().unwrap().fragment()).unwrap();
     assert!(![Kinds::NONE, Kinds::ALL].contains(&kinds) && plan.kinds == kinds);
     assert!((0..Plan::QUESTIONS).all(|number| kinds.with(plan.kind(number)) == kinds));
 }

@@ -3,6 +3,7 @@
 use super::*;
 use crate::Lab;
 use crate::modes::given::is_at_table;
+use crate::modes::place::{LogsPlace, Watched};
 use crate::playback::clock::Speed;
 use crate::story::tests::judge;
 use raft_sim::raft::random::mix;
@@ -46,8 +47,9 @@ fn tables(seeds: u64) -> impl Iterator<Item = Table> {
 
 fn lab_watching(table: &Table) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
-    lab.change(|parts, modes| modes.given.open(parts, table));
-    lab.change(|parts, modes| modes.given.open_history(parts));
+    lab.begin_logs(&LogsPlace::default(), table.clone());
+    lab.change_logs(|logs, parts| logs.watch(parts, Watched::History));
+    lab.play(false);
     lab
 }
 
@@ -176,17 +178,17 @@ fn watching_waits_at_each_panel_and_has_true_captions_in_between() {
 }
 
 #[test]
-fn action_in_a_history_leaves_an_ordinary_cluster_and_the_way_back() {
+fn history_that_is_opened_in_the_lab_leaves_an_ordinary_cluster() {
     let table = Table::parse(given::FIGURE_8_C).unwrap();
     let end = lab_watching(&table).run().end().0;
     for step in sweep::sample(1..24) {
         let mut lab = lab_watching(&table);
         lab.seek(raft_sim::Instant(end * step / 24));
+        lab.open_in_lab();
         assert!(lab.act(Action::MendAll) && lab.act(Action::Stop { node: NodeId(4) }));
         lab.advance_to(raft_sim::Instant(end + 3_000_000));
         assert!(lab.cluster().leader().is_some(), "step {step}");
-        lab.change(|parts, modes| modes.given.back_to_table(parts));
-        assert_eq!(Table::of(lab.cluster()).as_ref(), Ok(&table));
+        assert_eq!(lab.cluster().given(), Some(&table));
     }
 }
 

@@ -23,13 +23,13 @@ fn opening_goes_on_after_a_lesson_the_lab_or_a_reload() {
     lab.next_sentence();
     lab.play(true);
     play_until(&mut lab, Lab::is_invited);
-    let place = |lab: &Lab| (lab.recording(), lab.invitations().says, lab.address());
+    let place = |lab: &Lab| (lab.recording(), lab.invitations().says, lab.place());
     let before = place(&lab);
     lab.begin_challenge(crate::modes::challenge::built_in(0).unwrap(), Some(0));
     lab.show_opening();
     assert_eq!(place(&lab), before);
     lab.end_opening();
-    assert_eq!(lab.address(), None);
+    assert_eq!(lab.place(), None);
     lab.show_opening();
     assert_eq!(place(&lab), before);
     let mut lab = reloaded(&lab);

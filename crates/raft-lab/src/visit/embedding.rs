@@ -1,7 +1,7 @@
 //! Settings of an embedded page, which are read from its URL.
 
-use crate::features::runs::start::shown;
-use crate::i18n;
+use crate::visit::start::shown;
+use crate::visit::texts;
 
 /// Settings of an embedded page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub struct Embed {
     /// True if the run starts playing after loading.
     pub autoplay: bool,
     /// True if Page Down and Page Up go to the host page.
-    pub(crate) remote: bool,
+    pub remote: bool,
     /// The only origin with which the frame exchanges messages, in the form that browsers use. `None`
     /// disables messages.
     pub host: Option<String>,
@@ -34,17 +34,17 @@ impl Embed {
     /// # Errors
     /// Explains why the value is invalid.
     pub fn take(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let bad = || i18n::bad_choice(name, &shown(value));
+        let bad = || texts::bad_choice(name, &shown(value));
         match name {
             "controls" => self.controls = parse_flag(value).ok_or_else(bad)?,
             "autoplay" => self.autoplay = parse_flag(value).ok_or_else(bad)?,
             "remote" => self.remote = parse_flag(value).ok_or_else(bad)?,
             // Only check the value, because theme.js has already applied the theme.
             "theme" if !matches!(value, "light" | "dark") => {
-                return Err(i18n::bad_theme(&shown(value)));
+                return Err(texts::bad_theme(&shown(value)));
             }
             "host" if is_origin(value) => self.host = Some(value.to_owned()),
-            "host" => return Err(i18n::bad_host(&shown(value))),
+            "host" => return Err(texts::bad_host(&shown(value))),
             _ => {}
         }
         Ok(())

@@ -1,15 +1,17 @@
-//! Tests of tables, answers and proofs in the lab.
+//! Tests of tables, answers and proofs.
 
 use super::*;
 use crate::Lab;
 use crate::actions::replay::what_if;
 use crate::actions::rules::{rewrite, set_switch};
+use crate::conditions::deviations::Deviations;
 use crate::conditions::rule::Rule;
+use crate::modes::given::is_at_table;
 use crate::playback::clock::Speed;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::given::{FIGURE_7, FIGURE_8_C};
 use raft_sim::mutants::Mutant;
-use raft_sim::{Action, Index, NodeId, Settings};
+use raft_sim::{Index, NodeId, Settings};
 
 /// Entry 1 of B is lost only after another leader has come and gone.
 const TWO_ROUNDS: &str = "3\n1 4\n1 2 5";
@@ -17,8 +19,18 @@ const TWO_ROUNDS: &str = "3\n1 4\n1 2 5";
 fn lab_with(text: &str) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
     lab.advance_to(Instant(1_000_000));
-    lab.change(|parts, modes| modes.given.open(parts, &Table::parse(text).unwrap()));
+    lab.begin_logs(&LogsPlace::default(), Table::parse(text).unwrap());
     lab
+}
+
+fn lab_running_from(text: &str) -> Lab {
+    let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
+    lab.begin_at_table(&Table::parse(text).unwrap());
+    lab
+}
+
+fn ask(lab: &mut Lab, question: Question) {
+    lab.change_logs(|logs, _| logs.ask(question));
 }
 
 /// Plays until the run pauses, and returns its captions.
@@ -35,20 +47,26 @@ fn watch(lab: &mut Lab) -> Vec<String> {
 }
 
 #[test]
-fn typing_takes_one_branch_and_keeps_the_earlier_run() {
+fn board_follows_the_text_and_keeps_the_last_table_without_its_answers() {
     let mut lab = lab_with("A: 1");
-    for table in (1..=FIGURE_7.len()).filter_map(|end| Table::parse(&FIGURE_7[..end]).ok()) {
-        lab.change(|parts, modes| modes.given.open(parts, &table));
+    let mut shown = Table::parse("A: 1").unwrap();
+    for text in (1..=FIGURE_7.len()).map(|end| &FIGURE_7[..end]) {
+        ask(&mut lab, Question::Winners);
+        lab.change_logs(|logs, parts| logs.set_text(parts, text.to_owned()));
+        let typed = Table::parse(text).ok();
         assert_eq!(
-            (origin(lab.history()), lab.branches().all().len()),
-            (Some(&table), 2)
+            lab.drawing().answers.candidates.is_some(),
+            typed.as_ref() == Some(&shown),
+            "{text}"
         );
+        shown = typed.unwrap_or(shown);
+        assert_eq!((lab.cluster().given(), lab.playing()), (Some(&shown), false));
     }
-    assert!(!lab.playing() && lab.facts().at_start && lab.modes().given.answers(lab.history()).is_none());
-    lab.change(|parts, _| leave(parts));
-    assert_eq!((lab.cluster().seed(), lab.now()), (7, Instant(1_000_000)));
-    lab.change(|parts, modes| modes.given.open(parts, &Table::parse(FIGURE_7).unwrap()));
-    assert_eq!(lab.branches().all().len(), 2);
+    lab.go_home();
+    assert_eq!(
+        (lab.cluster().seed(), lab.now(), lab.branches().all().len()),
+        (7, Instant(1_000_000), 1)
+    );
 }
 
 #[test]
@@ -62,7 +80,7 @@ fn caption_gives_the_latest_answer() {
         ("S1: 1\nS2: 1 1", Question::Winners, "Only S2 can win."),
     ] {
         let mut lab = lab_with(text);
-        lab.change(|parts, modes| modes.given.ask(parts, question));
+        ask(&mut lab, question);
         assert!(lab.caption().says.starts_with(says), "{:?}", lab.caption());
     }
 }
@@ -90,9 +108,9 @@ fn proof_stops_with_its_result_and_leads_back_to_the_answers() {
         ),
     ] {
         let mut lab = lab_with(text);
-        lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
+        ask(&mut lab, Question::Winners);
         lab.prove(proof);
-        assert!(lab.modes().given.answers(lab.history()).is_none());
+        assert_eq!(lab.drawing().answers, Answers::default());
         assert!(watch(&mut lab).last().unwrap().starts_with(result), "{result}");
         for line in lab.narration().story() {
             assert!(
@@ -100,26 +118,26 @@ fn proof_stops_with_its_result_and_leads_back_to_the_answers() {
                 "{line:?}"
             );
         }
-        lab.change(|parts, modes| modes.given.back_to_table(parts));
-        assert!(lab.modes().given.answers(lab.history()).is_some() && !lab.playing());
-        assert_eq!(lab.branches().all().len(), 2);
+        lab.try_again();
+        assert!(lab.drawing().answers.candidates.is_some() && !lab.playing());
     }
 }
 
 #[test]
-fn proof_in_which_the_user_has_acted_claims_nothing_and_is_kept() {
+fn only_the_lab_lets_the_user_act_in_a_proof_and_then_claims_nothing() {
     let mut lab = lab_with(FIGURE_7);
+    assert!(!lab.act(Action::MendAll));
     lab.prove(Proof::Election(NodeId(2)));
-    watch(&mut lab);
-    lab.act(Action::Restart { node: NodeId(1) });
-    assert_eq!(lab.modes().given.result(lab.history()), None);
-    lab.change(|parts, modes| modes.given.back_to_table(parts));
-    assert_eq!(lab.branches().all().len(), 3);
+    let result = watch(&mut lab).pop().unwrap();
+    assert!(!lab.act(Action::Restart { node: NodeId(1) }));
+    lab.open_in_lab();
+    assert!(lab.act(Action::Restart { node: NodeId(1) }));
+    assert_ne!(lab.caption().says, result);
 }
 
 #[test]
 fn starting_again_keeps_the_logs_unless_the_number_of_nodes_changes() {
-    let mut lab = lab_with(FIGURE_7);
+    let mut lab = lab_running_from(FIGURE_7);
     let restarts: [fn(&mut Lab); 3] = [
         Lab::reset,
         |lab| lab.begin(lab.cluster().settings().clone(), 9),
@@ -133,14 +151,14 @@ fn starting_again_keeps_the_logs_unless_the_number_of_nodes_changes() {
     settings.nodes = 6;
     lab.begin(settings, 9);
     assert_eq!(
-        (origin(lab.history()), lab.cluster().running_and_majority().0),
+        (lab.cluster().given(), lab.cluster().running_and_majority().0),
         (None, 6)
     );
 }
 
 #[test]
 fn story_knows_the_nodes_that_never_started() {
-    let mut lab = lab_with(FIGURE_7);
+    let mut lab = lab_running_from(FIGURE_7);
     lab.partition(&[NodeId(2), NodeId(3)], None);
     assert!(
         lab.caption().why.contains("L, (c), (d), (e) and (f)"),
@@ -166,6 +184,7 @@ fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
         let mut lab = lab_with(TWO_ROUNDS);
         lab.prove(Proof::Loss(NodeId(2), Index(1)));
         lab.advance_to(Instant(millis * 1_000));
+        lab.open_in_lab();
         assert!(lab.act(Action::MendAll));
         lab.act_all(lab.cluster().leader().map(|node| Action::Stop { node }));
         lab.advance_to(Instant(3_000_000));
@@ -174,61 +193,7 @@ fn cluster_elects_by_itself_after_an_action_at_any_moment_of_a_proof() {
 }
 
 #[test]
-fn stop_and_start_change_an_editable_table_and_keep_the_settings() {
-    let node = NodeId(1);
-    for text in ["1 1\n1\n1", "S1: - term 3\nS2: 1\nS3: 1"] {
-        let mut lab = lab_with(text);
-        let table = Table::parse(text).unwrap();
-        lab.act(Action::Stop { node });
-        assert_eq!(origin(lab.history()), Some(&table));
-        lab.change(|parts, modes| modes.given.back_to_table(parts));
-        lab.change(|_, modes| modes.given.allow_edits());
-        what_if(&mut lab, Rule::PreVote);
-        let branches = lab.branches().all().len();
-        assert!(lab.act(Action::Stop { node }));
-        lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-        assert_eq!(lab.modes().given.candidates(lab.history())[0].node, NodeId(2));
-        assert!(lab.act(Action::Restart { node }));
-        assert!(is_at_table(lab.history()) && lab.cluster().settings().pre_vote);
-        assert_eq!(
-            (origin(lab.history()), lab.branches().all().len()),
-            (Some(&table), branches)
-        );
-    }
-}
-
-#[test]
-fn elections_of_the_table_are_not_listed_beside_later_ones() {
-    let mut lab = lab_with(TWO_ROUNDS);
-    lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-    lab.prove(Proof::Loss(NodeId(2), Index(1)));
-    watch(&mut lab);
-    assert!(lab.modes().given.candidates(lab.history()).is_empty());
-    lab.change(|parts, modes| modes.given.back_to_table(parts));
-    assert_eq!(lab.modes().given.candidates(lab.history()).len(), 3);
-}
-
-#[test]
-fn questions_are_restored_without_leaving_the_run() {
-    let mut lab = lab_with(FIGURE_7);
-    lab.advance_to(Instant(1_000));
-    let (winners, safe) = (Question::Winners, Question::Safe);
-    for asked in [&[winners][..], &[safe], &[winners, safe], &[safe, winners], &[]] {
-        lab.change(|parts, modes| modes.given.set_questions(&parts.history, asked));
-        assert_eq!(
-            (lab.modes().given.questions(lab.history()), lab.now()),
-            (asked, Instant(1_000))
-        );
-    }
-}
-
-#[test]
 fn answer_says_what_it_assumes() {
-    let mut lab = lab_with("1 1\n1 1\n1\n1\n1");
-    lab.partition(&[NodeId(1), NodeId(2)], None);
-    lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-    assert!(lab.notice().unwrap().text.contains("every link working"));
-
     let table = Table::parse("1 1 term 1\n1 term 5\n1 term 5").unwrap();
     let verdicts = given::candidates(&table)
         .into_iter()
@@ -258,51 +223,26 @@ fn safe_entry_of_a_table_has_a_reason_and_is_not_called_uncommitted() {
 }
 
 #[test]
-fn table_keeps_the_users_raft_and_says_that_its_answers_are_the_papers() {
+fn answers_are_about_the_papers_raft_and_a_run_from_the_table_has_the_users() {
     let both = "term >= currentTerm and lastLogTerm >= myLastLogTerm and lastLogIndex >= myLastLogIndex";
     let edit = |lab: &mut Lab| rewrite(lab, &Expression::parse(RuleName::Vote, both).unwrap());
     let core = |lab: &mut Lab| set_switch(lab, Mutant::named("vote_checks_log").unwrap(), false);
     let host = |lab: &mut Lab| set_switch(lab, Mutant::named("applied_in_order").unwrap(), false);
+    let table = Table::parse("1 1 1 1\n1 1 1 1 stopped\n1 1 2").unwrap();
     for deviate in [&edit as &dyn Fn(&mut Lab), &core, &host] {
-        let mut lab = lab_with("1 1 1 1\n1 1 1 1 stopped\n1 1 2");
-        lab.change(|_, modes| modes.given.allow_edits());
+        let mut lab = Lab::new(Settings::plain(), 7, Speed::AUTO).unwrap();
         deviate(&mut lab);
         let deviations = Deviations::of(lab.cluster());
         assert!(!deviations.is_empty());
-        let ask = |lab: &mut Lab| {
-            lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-            assert!(
-                lab.caption().says.starts_with("By the paper’s rules: "),
-                "{:?}",
-                lab.caption()
-            );
-            assert_eq!(Deviations::of(lab.cluster()), deviations);
-        };
-        ask(&mut lab);
+        lab.begin_logs(&LogsPlace::default(), table.clone());
         lab.prove(Proof::Election(NodeId(3)));
         assert!(watch(&mut lab).last().unwrap().starts_with("C has won"));
-        assert_eq!(lab.notice().unwrap().text, texts::IGNORES_YOUR_RULES.now());
-        ask(&mut lab);
-
-        // The way back from a proof also survives an action, and a reload.
-        lab.prove(Proof::Election(NodeId(3)));
-        lab.advance_to(Instant(5_000));
-        assert!(lab.act(Action::Stop { node: NodeId(1) }));
-        let saved = crate::saved::SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
-        let mut run = Run::open(saved.recording().unwrap()).unwrap();
-        run.seek_event(saved.event.unwrap());
-        lab.restore(saved, run);
-        ask(&mut lab);
-        lab.act(Action::Restart { node: NodeId(2) });
-        ask(&mut lab);
-        let typed = Table::parse("1\n1\n1").unwrap();
-        lab.change(|parts, modes| modes.given.edit(parts, &typed));
-        lab.advance_to(Instant(500_000));
-        ask(&mut lab);
-
-        // An address means the same to everybody.
-        lab.change(|parts, modes| modes.given.open(parts, &typed));
-        lab.change(|parts, modes| modes.given.ask(parts, Question::Winners));
-        assert!(Deviations::of(lab.cluster()).is_empty() && !lab.caption().says.contains("paper"));
+        assert!(Deviations::of(lab.cluster()).is_empty());
+        lab.go_home();
+        lab.begin_at_table(&table);
+        assert_eq!(
+            (lab.cluster().given(), Deviations::of(lab.cluster())),
+            (Some(&table), deviations)
+        );
     }
 }

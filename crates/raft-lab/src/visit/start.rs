@@ -1,10 +1,10 @@
 //! Start parameters from the page's address, such as `?seed=7f3a&nodes=5&speed=1/50`. An invalid value
 //! produces an error message and is replaced by the default.
 
-use crate::features::runs::embedding::{Embed, parse_flag};
-use crate::i18n;
-use raft_lab::format::decoded;
-use raft_lab::playback::clock::{Speed, SpeedError};
+use crate::format::decoded;
+use crate::playback::clock::{Speed, SpeedError};
+use crate::visit::embedding::{Embed, parse_flag};
+use crate::visit::texts;
 use raft_sim::Settings;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,14 +64,14 @@ impl Start {
         let mut is_embedded = false;
         let mut embed_errors = Vec::new();
         if query.len() > QUERY_BYTES_MAX {
-            start.errors.push(i18n::address_too_long(QUERY_BYTES_MAX));
+            start.errors.push(texts::address_too_long(QUERY_BYTES_MAX));
             return start;
         }
         for (name, value) in pairs(query) {
             match name.as_str() {
                 "seed" => match parse_seed(&value) {
                     Some(seed) => (start.seed, start.requests_run) = (Some(seed), true),
-                    None => start.errors.push(i18n::bad_seed(&shown(&value))),
+                    None => start.errors.push(texts::bad_seed(&shown(&value))),
                 },
                 "nodes" => match value
                     .parse()
@@ -81,16 +81,16 @@ impl Start {
                     Some(nodes) => (start.settings.nodes, start.requests_run) = (nodes, true),
                     None => start
                         .errors
-                        .push(i18n::bad_nodes(&shown(&value), Settings::NODES_MAX)),
+                        .push(texts::bad_nodes(&shown(&value), Settings::NODES_MAX)),
                 },
                 "speed" => match Speed::parse(&value) {
                     Ok(speed) => start.speed = Some(speed),
-                    Err(SpeedError::Unreadable) => start.errors.push(i18n::bad_speed(&shown(&value))),
-                    Err(SpeedError::OutOfRange) => start.errors.push(i18n::speed_range(&shown(&value))),
+                    Err(SpeedError::Unreadable) => start.errors.push(texts::bad_speed(&shown(&value))),
+                    Err(SpeedError::OutOfRange) => start.errors.push(texts::speed_range(&shown(&value))),
                 },
                 "writing" => match parse_flag(&value) {
                     Some(on) => (start.writing, start.requests_run) = (on, true),
-                    None => start.errors.push(i18n::bad_choice(&name, &shown(&value))),
+                    None => start.errors.push(texts::bad_choice(&name, &shown(&value))),
                 },
                 "embed" => is_embedded = value == "1",
                 "live" => start.live = Some(value),
@@ -107,7 +107,7 @@ impl Start {
             start.embed = Some(embed);
             start.live = None;
         }
-        if start.writing || !start.has_params() {
+        if start.writing {
             start.settings = start.settings.for_traffic();
         }
         start
@@ -124,7 +124,7 @@ pub fn parse_seed(text: &str) -> Option<u64> {
 }
 
 /// Removes control characters from a value and shortens it for an error message.
-pub(crate) fn shown(value: &str) -> String {
+pub fn shown(value: &str) -> String {
     value
         .chars()
         .filter(|ch| !ch.is_control())

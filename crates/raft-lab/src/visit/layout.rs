@@ -1,0 +1,151 @@
+//! What is open around the stage, and on top of it.
+
+use raft_sim::Recording;
+use raft_sim::edits::RuleName;
+use std::rc::Rc;
+
+/// A dialog over the page.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Overlay {
+    /// The list of keyboard shortcuts.
+    Keys,
+    Menu,
+    Palette,
+    Partition,
+    /// The list of all scenes.
+    Scenes,
+    /// The ways to share and save the run.
+    Share,
+    /// A link for copying by hand, if the clipboard is not available.
+    Link(String),
+    /// The HTML that embeds the run, for copying by hand.
+    Embed(String),
+    /// The search for runs.
+    Find,
+    /// Selection of voters and learners.
+    Members,
+    Branches,
+    Recent,
+    /// The errors in a lesson that could not be opened.
+    LessonErrors(Vec<String>),
+    Chapters,
+    /// The summary that ends the tour.
+    Recap,
+    /// The glossary, optionally opened at a term.
+    Glossary(Option<&'static str>),
+    /// The rule of the open card.
+    Card,
+}
+
+/// A page that fills the window below the header.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FullPage {
+    Cards,
+    Challenges,
+    Strip(StripOf),
+    /// A trace from `raftarium check`.
+    Trace,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StripOf {
+    /// The summary of the run in sight.
+    Run,
+    /// The answer to how the table could arise.
+    Table,
+    /// A run in which an edit does harm. It need not be in the lab.
+    Harm(Rc<Recording>),
+}
+
+/// A tab of the side panel, or on a phone a sheet that slides over the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Panel {
+    /// The story: a summary of the run in sentences.
+    Feed,
+    /// The details of the selection.
+    Inspector,
+    /// The rules of figure 2.
+    Rules,
+    Invariants,
+    Spacetime,
+    Metrics,
+    Settings,
+    Legend,
+    /// The task of the open challenge. It is never a sheet.
+    Task,
+}
+
+#[derive(Debug)]
+pub struct Layout {
+    /// `true` for the phone layout.
+    pub compact: bool,
+    /// `true` if only the stage and its caption are shown, as in a presentation.
+    pub slides: bool,
+    /// `true` while the page is laid out for printing.
+    pub is_printing: bool,
+    pub full_page: Option<FullPage>,
+    pub overlay: Option<Overlay>,
+    pub tab: Panel,
+    /// The tab to which closing another one returns.
+    pub home_tab: Panel,
+    pub sheet: Option<Panel>,
+    /// The rule that *Rules* is to open next.
+    pub rule: Option<RuleName>,
+}
+
+impl Layout {
+    pub const fn new(compact: bool) -> Self {
+        Self {
+            compact,
+            slides: false,
+            is_printing: false,
+            full_page: None,
+            overlay: None,
+            tab: Panel::Feed,
+            home_tab: Panel::Feed,
+            sheet: None,
+            rule: None,
+        }
+    }
+
+    pub fn shows(&self, panel: Panel) -> bool {
+        if self.compact {
+            self.sheet == Some(panel)
+        } else {
+            self.tab == panel
+        }
+    }
+
+    pub const fn show(&mut self, panel: Panel) {
+        if self.compact {
+            self.sheet = Some(panel);
+        } else {
+            self.tab = panel;
+        }
+    }
+
+    /// Returns to the story or the task, or on a phone closes the sheet.
+    pub const fn close_panel(&mut self) {
+        (self.tab, self.sheet) = (self.home_tab, None);
+    }
+
+    /// Shows a panel. If it is already open as a sheet or is the legend, closes it.
+    pub fn toggle(&mut self, panel: Panel) {
+        if self.shows(panel) && (self.compact || panel == Panel::Legend) {
+            self.close_panel();
+        } else {
+            self.show(panel);
+        }
+    }
+
+    /// Closes all that covers the stage.
+    pub fn reveal_stage(&mut self) {
+        (self.overlay, self.full_page, self.sheet) = (None, None, None);
+    }
+
+    /// Returns `true` if a dialog or a page covers the stage. The run then pauses, because the user cannot see it.
+    /// The search dialog does not count: a search takes a long time, and the stage stays visible.
+    pub const fn is_covered(&self) -> bool {
+        self.full_page.is_some() || !matches!(self.overlay, None | Some(Overlay::Find))
+    }
+}

@@ -1,0 +1,339 @@
+//! A visit to the page: the lab, what is open on top of it, and how both are kept in the address and the storage.
+//!
+//! Whatever changes the lab or the layout need not know about the address. [`Visit::follow`] derives the [`Route`] from the
+//! state afterwards. The start, Back, Forward, a typed address and a button all lead to [`Visit::go`].
+
+pub mod autosave;
+pub mod embedding;
+mod entries;
+pub mod host;
+pub mod layout;
+mod open;
+pub mod route;
+pub mod runs;
+pub mod share;
+pub mod start;
+#[cfg(test)]
+mod tests;
+mod texts;
+
+use crate::Lab;
+use crate::actions::client::set_writing;
+use crate::conditions::default_run;
+use crate::history::branches::{Branch, Kind};
+use crate::i18n;
+use crate::modes::card::Card;
+use crate::modes::place::Place;
+use crate::modes::presentation::{self, Section};
+use crate::playback::clock::Speed;
+use autosave::{Autosave, CRASH_MARK_KEY};
+use entries::{Arrival, Entries};
+use host::{Host, Timer};
+use layout::{FullPage, Layout, Overlay, Panel, StripOf};
+use raft_lessons::LessonLink;
+use raft_sim::{Recording, Run, Settings};
+use route::Route;
+use runs::Runs;
+use start::Start;
+use std::rc::Rc;
+
+/// `yes` from the first visit on, `no` after the visitor has asked for the full page.
+const NEWCOMER_KEY: &str = "raftarium.newcomer";
+pub const SPEED_KEY: &str = "raftarium.speed";
+/// The address of the tour's step that was visited last.
+const TOUR_KEY: &str = "raftarium.tour";
+/// The last table of *Logs*, on one line.
+const LOGS_KEY: &str = "raftarium.logs";
+/// With the name of a challenge: the fewest moves that have solved it.
+const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub enum Cards {
+    /// Not requested yet.
+    #[default]
+    Empty,
+    Loading,
+    Failed,
+    Loaded(Vec<Rc<Card>>),
+}
+
+pub struct Visit {
+    pub lab: Lab,
+    pub runs: Runs,
+    pub layout: Layout,
+    pub cards: Cards,
+    /// The route that waits for a file, or for a run to be loaded.
+    pending: Option<Route>,
+    entries: Entries,
+    /// The place when the visit last looked.
+    place: Option<Place>,
+    was_newcomer: bool,
+    host: Rc<dyn Host>,
+}
+
+impl Visit {
+    /// Opens the address with which the page was loaded. `reopened` is the recording to show instead, after a crash.
+    pub fn start(start: &Start, reopened: Option<&str>, is_compact: bool, host: Rc<dyn Host>) -> Self {
+        let (fragment, state) = host.entry();
+        let mut entries = Entries::default();
+        entries.is_embedded = start.embed.is_some();
+        let mut arrival = entries.arrive((fragment, state.filter(|_| host.is_return())), &*host);
+        let mut lab = first_lab(start, &*host);
+        let runs = Runs {
+            autosave: Autosave::load(start, &mut lab, Rc::clone(&host)),
+            is_starting: true,
+            link: None,
+            lesson: None,
+            autoplay: start.embed.as_ref().map(|embed| embed.autoplay),
+            loading: None,
+            loaded: None,
+            host: Rc::clone(&host),
+        };
+        let mut visit = Self {
+            lab,
+            runs,
+            layout: Layout::new(is_compact),
+            cards: Cards::Empty,
+            pending: None,
+            entries,
+            place: None,
+            was_newcomer: false,
+            host,
+        };
+        let is_bare =
+            matches!(&arrival, Arrival::Address(fragment, _) if ["", "opening"].contains(&&fragment[..]));
+        if let Some(text) = reopened {
+            visit.reopen(text);
+        } else if !start.has_params() && visit.runs.autosave.last.is_none() {
+            visit.lab.change(|_, modes| modes.opening.begin(false));
+        }
+        if start.live.is_some() || reopened.is_some() {
+            arrival = Arrival::Stored(Route::default());
+        } else if is_bare && !start.has_params() && visit.is_newcomer() {
+            visit.host.write(NEWCOMER_KEY, Some("yes"));
+            arrival = Arrival::Stored(Place::Opening.into());
+        } else if matches!(arrival, Arrival::Stored(_)) {
+            // Earlier entries may need the lab's runs, also if the visitor carries a lesson's run over first.
+            visit.runs.go_home(&mut visit.lab);
+        }
+        visit.arrive(arrival);
+        visit
+    }
+
+    fn reopen(&mut self, recording: &str) {
+        self.runs.autosave.last = None;
+        match Recording::from_json(recording).and_then(|recording| self.lab.open(&recording)) {
+            Ok(()) => self.lab.notify(texts::REOPENED),
+            Err(error) => self.lab.show_error(i18n::error_text(&error)),
+        }
+    }
+
+    /// Returns `true` if the bare address leads to the opening.
+    fn is_newcomer(&self) -> bool {
+        let last = self.runs.autosave.last.as_ref().and_then(|last| last.recording());
+        (self.host.is_first_visit() || self.host.read(NEWCOMER_KEY).as_deref() == Some("yes"))
+            && last.is_none_or(|last| last.seed == default_run::SEED)
+    }
+
+    /// Must be called after Back and Forward, and when the address was typed or a link was followed.
+    pub fn follow_address(&mut self) {
+        let arrival = self.entries.arrive(self.host.entry(), &*self.host);
+        self.arrive(arrival);
+    }
+
+    fn arrive(&mut self, arrival: Arrival) {
+        match arrival {
+            Arrival::Expected => {}
+            // What was done in a dialog stays when it closes.
+            Arrival::SamePlace(route) if self.pending.is_none() => self.go(Route {
+                place: None,
+                tab: None,
+                ..route
+            }),
+            Arrival::SamePlace(route) | Arrival::Stored(route) => self.go(route),
+            Arrival::Address(fragment, progress) => {
+                let mut route = Route::parse(&fragment)
+                    .map_err(|error| self.lab.show_error(error))
+                    .unwrap_or_default();
+                (route.progress, route.slides) = (progress.unwrap_or_default(), self.layout.slides);
+                self.go(route);
+            }
+        }
+    }
+
+    pub fn wake(&mut self, timer: Timer) {
+        match timer {
+            Timer::Save => {
+                self.runs.autosave.is_scheduled = false;
+                if !self.runs.is_starting {
+                    self.runs.autosave.save(&mut self.lab);
+                }
+            }
+            Timer::RestoreSucceeded => _ = self.host.write(CRASH_MARK_KEY, None),
+            Timer::LoadMore => {
+                self.runs.load_more(&mut self.lab);
+                self.resume();
+            }
+            Timer::Entry => self.entries.wake(),
+        }
+    }
+
+    /// Saves the lab, because the page is about to close.
+    pub fn leave(&self) {
+        self.host.write(CRASH_MARK_KEY, None);
+        if !self.runs.is_starting {
+            self.runs.autosave.write(&self.lab);
+        }
+    }
+
+    /// Returns `true` until the first address is open. No time may pass meanwhile.
+    pub const fn is_starting(&self) -> bool {
+        self.runs.is_starting
+    }
+
+    /// Returns `true` once the lab has its first run, and no other one is being loaded.
+    pub const fn is_ready(&self) -> bool {
+        !self.is_starting() && !self.runs.is_loading()
+    }
+
+    /// Returns the part of the page that is open.
+    pub fn section(&self) -> Section {
+        match (&self.layout.overlay, &self.layout.full_page) {
+            (Some(Overlay::Chapters), _) => Section::Tour,
+            (_, Some(FullPage::Challenges)) => Section::Challenge,
+            (_, Some(FullPage::Cards)) => Section::Gallery,
+            _ => self.lab.presentation().section,
+        }
+    }
+
+    fn current_place(&self) -> Place {
+        let lab = &self.lab;
+        let of_user = || {
+            let stop = lab.modes().chapter().map(|open| open.guide().stop().name.clone());
+            let text = self.runs.lesson.clone().filter(|_| lab.is_in_lesson())?;
+            Some(Place::Lesson(LessonLink { text, stop }))
+        };
+        (lab.place().or_else(of_user))
+            .unwrap_or_else(|| self.runs.link.clone().map_or(Place::Lab, Place::Link))
+    }
+
+    /// Returns what is in sight.
+    pub fn route(&self) -> Route {
+        let (lab, layout) = (&self.lab, &self.layout);
+        let branch = lab
+            .branches()
+            .get(lab.branches().current())
+            .filter(|_| !lab.is_in_lesson());
+        Route {
+            place: Some(self.current_place()),
+            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run())),
+            slides: layout.slides,
+            // The inspector comes and goes with each click, and a reload clears the selection.
+            tab: Some(layout.tab)
+                .filter(|tab| !matches!(tab, Panel::Inspector | Panel::Task))
+                .or(Some(Panel::Feed)),
+            rule: None,
+            sheet: layout.sheet.filter(|_| layout.compact),
+            full_page: layout.full_page.clone(),
+            overlay: layout.overlay.clone(),
+        }
+    }
+
+    /// Brings the address, the browser's history and the storage up to date. Must be called after each change.
+    pub fn follow(&mut self) {
+        let (lab, layout) = (&mut self.lab, &mut self.layout);
+        if !lab.is_in_lesson() && !default_run::is_of(lab.cluster()) {
+            lab.end_opening();
+        }
+        let is_newcomer = lab.modes().opening.is_newcomer();
+        if std::mem::replace(&mut self.was_newcomer, is_newcomer) && !is_newcomer {
+            self.host.write(NEWCOMER_KEY, Some("no"));
+        }
+        layout
+            .full_page
+            .take_if(|page| *page == FullPage::Strip(StripOf::Table) && lab.modes().logs().is_none());
+        layout
+            .overlay
+            .take_if(|overlay| *overlay == Overlay::Card && lab.modes().card().is_none());
+        let home = home_tab(lab);
+        if std::mem::replace(&mut layout.home_tab, home) == layout.tab {
+            layout.tab = home;
+        }
+        if self.pending.is_none() {
+            let route = self.route();
+            self.remember(route.place.as_ref());
+            self.entries.follow(route, &*self.host);
+        }
+    }
+
+    /// Stores what a later visit continues with.
+    fn remember(&mut self, place: Option<&Place>) {
+        if self.place.as_ref() != place {
+            self.place = place.cloned();
+            match place {
+                Some(step @ Place::Chapter(_)) => _ = self.host.write(TOUR_KEY, Some(&step.fragment())),
+                Some(Place::Logs(logs)) => _ = self.host.write(LOGS_KEY, Some(&logs.rows)),
+                _ => {}
+            }
+        }
+        if let Some(game) = self.lab.modes().challenge()
+            && let Some(moves) = game.result()
+            && let name = &game.challenge().name
+            && best_result(name, &*self.host).is_none_or(|best| moves < best)
+        {
+            self.host
+                .write(&format!("{SOLVED_KEY_PREFIX}{name}"), Some(&moves.to_string()));
+        }
+    }
+
+    pub fn host(&self) -> Rc<dyn Host> {
+        Rc::clone(&self.host)
+    }
+}
+
+/// Returns the smallest number of moves with which the visitor has solved this challenge.
+pub fn best_result(challenge: &str, host: &dyn Host) -> Option<u32> {
+    host.read(&format!("{SOLVED_KEY_PREFIX}{challenge}"))?
+        .parse()
+        .ok()
+}
+
+fn home_tab(lab: &Lab) -> Panel {
+    match lab.presentation().panel {
+        presentation::Panel::Task => Panel::Task,
+        _ => Panel::Feed,
+    }
+}
+
+/// Tells a run from the others in the lab, also after a reload.
+fn label(branch: &Branch, run: &Run) -> String {
+    match branch.kind {
+        Kind::Run(number) => format!("r{number} {:x}", run.cluster().seed()),
+        Kind::WhatIf(number) => format!("w{number} {:x}", run.cluster().seed()),
+    }
+}
+
+/// Creates the lab with the run that the query asks for, or with that of the opening.
+fn first_lab(start: &Start, host: &dyn Host) -> Lab {
+    let stored = || Speed::parse(&host.read(SPEED_KEY)?).ok();
+    let speed = start
+        .speed
+        .or_else(stored)
+        .unwrap_or_else(|| start.default_speed());
+    let seed = start.seed.unwrap_or(raft_sim::OPENING_SEED);
+    let mut lab = match start.has_params() {
+        false => Lab::with_default_run(speed),
+        true => Lab::new(start.settings.clone(), seed, speed)
+            .or_else(|_| Lab::new(Settings::plain(), seed, speed))
+            .expect("the usual settings are valid"),
+    };
+    if start.writing {
+        set_writing(&mut lab, true);
+    }
+    if !start.errors.is_empty() {
+        lab.show_error(start.errors.join(" "));
+    }
+    lab.play(start.embed.as_ref().is_none_or(|embed| embed.autoplay));
+    host.keep_for_crash(lab.history().replayable_recording());
+    lab
+}

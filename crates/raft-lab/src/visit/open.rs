@@ -1,0 +1,405 @@
+//! Opens a route. It may have to wait for the chapters, the cards, or a run that is being loaded.
+
+use crate::conditions::default_run;
+use crate::i18n;
+use crate::modes::card::Card;
+use crate::modes::chapter::tour;
+use crate::modes::place::{Place, Step};
+use crate::modes::presentation::Section;
+use crate::modes::{LISTED, challenge};
+use crate::narration::notices::Offer;
+use crate::visit::host::File;
+use crate::visit::layout::{FullPage, Overlay, Panel};
+use crate::visit::route::Route;
+use crate::visit::runs::Loaded;
+use crate::visit::start::shown;
+use crate::visit::{Cards, LOGS_KEY, TOUR_KEY, Visit, home_tab, label, texts};
+use raft_lessons::{Lesson, LessonLink};
+use raft_sim::given::{FIGURE_7, Table};
+use raft_sim::link::Link;
+use raft_sim::{EventId, Instant, Observed, Recording};
+use std::rc::Rc;
+
+impl Visit {
+    /// Shows what a route names. What it leaves out is closed.
+    pub fn go(&mut self, mut route: Route) {
+        // A page that watches a real cluster shows nothing else.
+        if self.lab.modes().real.is_live() {
+            (route.place, route.full_page) = (None, None);
+        }
+        if let Some(place) = &route.place {
+            if self.runs.is_loading() && !self.runs.is_restoring() {
+                self.runs.cancel(&mut self.lab);
+            }
+            if self.lab.is_in_lesson() || !place.shows_lab() {
+                route.tab.get_or_insert(Panel::Feed);
+            } else if !matches!(place, Place::Link(_)) && self.layout.full_page.is_none() {
+                self.runs.unlink(&mut self.lab);
+            }
+        }
+        self.pending = Some(route);
+        self.resume();
+    }
+
+    /// Goes to a place or a page, as a button does. A presentation goes on.
+    pub fn open(&mut self, route: impl Into<Route>) {
+        self.go(Route {
+            slides: self.layout.slides,
+            ..route.into()
+        });
+    }
+
+    pub fn open_dialog(&mut self, overlay: Overlay) {
+        // Only a route can wait for the chapters.
+        if !needs_chapters(&overlay) || tour::is_loaded() {
+            return self.layout.overlay = Some(overlay);
+        }
+        self.go(Route {
+            place: None,
+            overlay: Some(overlay),
+            ..self.route()
+        });
+    }
+
+    /// Does what the button in the header does.
+    pub fn open_section(&mut self, section: Section) {
+        let has_begun = self.section() == Section::Tour || self.host.read(TOUR_KEY).is_some();
+        if section == Section::Tour && has_begun && !self.lab.is_in_opening() {
+            self.open_dialog(Overlay::Chapters);
+        } else {
+            self.open(section);
+        }
+    }
+
+    /// Closes the page that fills the window. The list of cards leads to the lab, not to the card that was open.
+    pub fn close_page(&mut self) {
+        if self.layout.full_page == Some(FullPage::Cards) && self.lab.modes().card().is_some() {
+            self.open(Place::Lab);
+        } else if self.pending.is_some() {
+            self.open(Route::default());
+        } else if self.layout.full_page.take().is_some() {
+            self.entries.close_page(&*self.host);
+        }
+    }
+
+    /// Opens a recording in the lab.
+    pub fn open_run(&mut self, recording: Recording, event: Option<EventId>) {
+        self.runs.unlink(&mut self.lab);
+        self.runs.open(recording, event, &mut self.lab);
+        self.open(Route::default());
+    }
+
+    /// Opens the recent run with this start time.
+    pub fn open_recent(&mut self, started_at: u64) {
+        let recent = self
+            .runs
+            .autosave
+            .recent()
+            .into_iter()
+            .find(|run| run.started_at == started_at);
+        self.layout.overlay = None;
+        match recent.and_then(|run| run.recording()) {
+            Some(recording) => self.open_run(recording, None),
+            None => self.lab.show_error(texts::SAVED_UNREADABLE),
+        }
+    }
+
+    /// Stops loading a run.
+    pub fn cancel(&mut self) {
+        if self.runs.is_loading() {
+            self.runs.cancel(&mut self.lab);
+            self.resume();
+        }
+    }
+
+    /// Resets the page to its first-visit state. The old run stays among the recent ones.
+    pub fn start_fresh(&mut self) {
+        self.runs.replace_in_lab(&mut self.lab, |_| {});
+        self.runs.cancel(&mut self.lab);
+        self.runs.autosave.delete_last();
+        self.lab.start_fresh();
+        self.host.drop_query();
+        self.open(Route::default());
+    }
+
+    /// Loads the cards, unless that has been done.
+    pub fn fetch_cards(&mut self) {
+        if matches!(self.cards, Cards::Empty | Cards::Failed) {
+            self.cards = Cards::Loading;
+            self.host.fetch(File::Cards);
+        }
+    }
+
+    /// `text` is `None` if the file could not be loaded.
+    pub fn take_file(&mut self, file: File, text: Option<&str>) {
+        if file == File::Cards {
+            let cards = text.and_then(|text| Card::parse_all(text).ok());
+            self.cards = cards.map_or(Cards::Failed, |cards| {
+                Cards::Loaded(cards.into_iter().map(Rc::new).collect())
+            });
+            // The page offers to try again, and the route goes on waiting.
+            if self.cards == Cards::Failed {
+                return;
+            }
+        } else if !tour::is_loaded() && !text.is_some_and(tour::keep) {
+            self.lab.show_error(texts::TOUR_NOT_LOADED);
+            self.pending = self.pending.take().map(|_| Route::default());
+        }
+        self.resume();
+    }
+
+    pub(super) fn resume(&mut self) {
+        let Some(mut route) = self.pending.take() else {
+            return;
+        };
+        while self.prepare(&route) {
+            let Some(place) = route.place.take() else {
+                return self.show(route);
+            };
+            if self.open_place(&place, &mut route).is_none() {
+                self.lab
+                    .show_error(texts::unknown_page(&shown(&place.fragment())));
+            }
+        }
+        self.pending = Some(route);
+    }
+
+    /// Begins to load what the route needs. Returns `true` if nothing is missing.
+    fn prepare(&mut self, route: &Route) -> bool {
+        let is_card = matches!(route.place, Some(Place::Card(_)));
+        if is_card || route.full_page == Some(FullPage::Cards) {
+            self.fetch_cards();
+        }
+        if is_card && !matches!(self.cards, Cards::Loaded(_)) {
+            (self.layout.full_page, self.layout.overlay) = (Some(FullPage::Cards), None);
+            return false;
+        }
+        let in_tour = matches!(route.place, Some(Place::Tour | Place::Chapter(_)));
+        if (in_tour || route.overlay.as_ref().is_some_and(needs_chapters)) && !tour::is_loaded() {
+            self.host.fetch(File::Chapters);
+            return false;
+        }
+        // A link replaces the last visit's run, which then need not be loaded.
+        if matches!(route.place, Some(Place::Lab | Place::Opening))
+            || route.place.is_none() && !self.lab.is_in_lesson()
+        {
+            self.runs.go_home(&mut self.lab);
+        }
+        !self.runs.is_loading()
+    }
+
+    /// Opens what is on top of the place.
+    fn show(&mut self, route: Route) {
+        let (lab, layout) = (&mut self.lab, &mut self.layout);
+        layout.home_tab = home_tab(lab);
+        layout.tab = match route.tab {
+            Some(Panel::Feed) => layout.home_tab,
+            tab => tab.unwrap_or(layout.tab),
+        };
+        (layout.slides, layout.rule, layout.sheet) =
+            (route.slides, route.rule, route.sheet.filter(|_| layout.compact));
+        (layout.full_page, layout.overlay) = (route.full_page, route.overlay);
+        let is_first = std::mem::take(&mut self.runs.is_starting);
+        let loaded = self.runs.loaded.take();
+        if lab.is_in_lesson() {
+            return;
+        }
+        if is_first && lab.modes().opening.is_intro() {
+            lab.change(|parts, _| parts.history.skip_initial_wait());
+        }
+        if loaded == Some(Loaded::LastVisit) && lab.notice().is_none() {
+            lab.offer(texts::RUN_RESTORED, &[Offer::StartFresh]);
+        }
+        if let Some(edit) = lab.cluster().edits().next().filter(|_| loaded.is_some()) {
+            layout.rule.get_or_insert(edit.rule());
+            if layout.tab == Panel::Feed {
+                layout.tab = Panel::Rules;
+            }
+        }
+    }
+
+    /// Returns `None` if there is no such place.
+    fn open_place(&mut self, place: &Place, route: &mut Route) -> Option<()> {
+        match place {
+            Place::Lab => {
+                // The run of the bare address is dropped for another one while nothing has happened in it.
+                let is_default = route.progress.ends_with(&format!(" {:x}", default_run::SEED));
+                if !self.return_to_run(&route.progress)
+                    && is_default
+                    && !default_run::is_of(self.lab.cluster())
+                {
+                    self.show_opening("");
+                }
+                self.lab.end_opening();
+            }
+            Place::Opening => self.show_opening(&route.progress),
+            Place::Link(link) => self.open_link(link, &route.progress),
+            Place::Lesson(link) => route.overlay = self.begin_own_lesson(link).or(route.overlay.take()),
+            // An embedded page has no editor.
+            Place::Logs(logs) if self.runs.autoplay.is_some() => {
+                route.full_page = None;
+                match if logs.rows.is_empty() {
+                    Table::parse(FIGURE_7)
+                } else {
+                    logs.table()
+                } {
+                    Ok(table) => self.runs.run_table(&table, &mut self.lab),
+                    Err(error) => self.lab.show_error(crate::modes::given::texts::bad_table(&error)),
+                }
+            }
+            Place::Logs(logs) => {
+                let last = self
+                    .host
+                    .read(LOGS_KEY)
+                    .and_then(|rows| Table::from_address(&rows).ok());
+                let last = last.or_else(|| Table::parse(FIGURE_7).ok())?;
+                self.runs.replace(&mut self.lab, |lab| lab.begin_logs(logs, last));
+                route
+                    .full_page
+                    .take_if(|_| !logs.rows.is_empty() && logs.table().is_err());
+            }
+            Place::Tour => self.begin_chapter(self.last_step().unwrap_or_default())?,
+            Place::Chapter(step) => self.begin_chapter(tour::find(&step.lesson, step.stop.as_deref())?)?,
+            Place::Card(step) => {
+                let card = self.card(&step.lesson);
+                route.full_page = route
+                    .full_page
+                    .take()
+                    .or(card.is_none().then_some(FullPage::Cards));
+                let card = card?;
+                let stop = step.stop.as_deref().and_then(|stop| card.step(stop));
+                self.runs
+                    .replace(&mut self.lab, |lab| lab.begin_card(card, stop.unwrap_or(0)));
+            }
+            Place::Challenge(name) => {
+                let (number, challenge) = challenge::named(name)?;
+                self.runs
+                    .replace(&mut self.lab, |lab| lab.begin_challenge(challenge, Some(number)));
+            }
+            Place::Listed(address) => {
+                let listed = LISTED.iter().find(|listed| address.starts_with(listed.address))?;
+                let seed = self.host.new_seed().unwrap_or_else(|| self.host.unix_millis());
+                self.runs.replace(&mut self.lab, |lab| {
+                    lab.change(|parts, modes| {
+                        (listed.open)(parts, address, seed).map(|open| modes.open(Some(open)))
+                    })
+                })?;
+            }
+        }
+        if !place.shows_lab() && !route.progress.is_empty() && route.progress != self.lab.progress() {
+            self.lab.resume(&route.progress);
+        }
+        Some(())
+    }
+
+    fn card(&self, name: &str) -> Option<Rc<Card>> {
+        let Cards::Loaded(cards) = &self.cards else {
+            return None;
+        };
+        cards.iter().find(|card| card.name == name).cloned()
+    }
+
+    /// Returns the indices of the tour's chapter and step that were visited last.
+    pub fn last_step(&self) -> Option<(usize, usize)> {
+        let Place::Chapter(Step { lesson, stop }) = Place::parse(&self.host.read(TOUR_KEY)?)? else {
+            return None;
+        };
+        tour::find(&lesson, stop.as_deref())
+    }
+
+    fn begin_chapter(&mut self, (number, stop): (usize, usize)) -> Option<()> {
+        let chapter = tour::chapter(number)?;
+        self.runs.replace(&mut self.lab, |lab| {
+            lab.begin_chapter(chapter, Some(number), stop)
+        });
+        Some(())
+    }
+
+    /// Returns the dialog with the lesson's errors, if it has any.
+    fn begin_own_lesson(&mut self, LessonLink { text, stop }: &LessonLink) -> Option<Overlay> {
+        let lesson = match Lesson::check(text) {
+            Ok(lesson) => lesson,
+            Err(errors) => {
+                return Some(Overlay::LessonErrors(
+                    errors.iter().map(ToString::to_string).collect(),
+                ));
+            }
+        };
+        self.runs.lesson = Some(text.clone());
+        self.runs.replace(&mut self.lab, |lab| match lesson {
+            Lesson::Chapter(chapter) => {
+                let stop = stop.as_deref().and_then(|stop| chapter.stop(stop));
+                lab.begin_chapter(*chapter, None, stop.unwrap_or(0));
+            }
+            Lesson::Challenge(challenge) => lab.begin_challenge(*challenge, None),
+        });
+        None
+    }
+
+    /// Shows the lab's run with this label, where it was left. Returns `false` if the lab does not have it.
+    fn return_to_run(&mut self, wanted: &str) -> bool {
+        let (lab, branches) = (&self.lab, self.lab.branches());
+        let found = branches
+            .all()
+            .iter()
+            .find(|branch| label(branch, branch.run().unwrap_or(lab.run())) == wanted);
+        let Some((id, run)) = found.and_then(|branch| Some((branch.id, branch.run()?))) else {
+            return found.is_some();
+        };
+        // After a reload, the other runs are at their start.
+        let at = Some(run.cluster().now())
+            .filter(|now| *now > Instant::ZERO)
+            .unwrap_or(run.end());
+        self.lab.switch(id);
+        self.lab.seek(at);
+        self.lab.dismiss();
+        self.runs.changed(&mut self.lab);
+        true
+    }
+
+    /// The run in the lab goes on if it is the opening's, and else stays as a branch.
+    fn show_opening(&mut self, run: &str) {
+        self.return_to_run(run);
+        self.runs.unlink(&mut self.lab);
+        if !self.is_starting() {
+            self.runs.autosave.save(&mut self.lab);
+        }
+        let branch = self.lab.branches().current();
+        self.lab.show_opening();
+        if self.lab.branches().current() != branch {
+            self.runs.autosave.new_run();
+        }
+        self.host
+            .keep_for_crash(self.lab.history().replayable_recording());
+    }
+
+    fn open_link(&mut self, link: &str, run: &str) {
+        let Link { recording, event } = match Link::from_fragment(link) {
+            Ok(link) => link,
+            Err(error) => return self.lab.show_error(i18n::error_text(&error)),
+        };
+        self.lab.go_home();
+        let is_return = self.return_to_run(run) && self.lab.cluster().seed() == recording.seed;
+        self.runs.link = Some(link.to_owned());
+        if let Some(lesson) = link
+            .split('&')
+            .find_map(|part| LessonLink::from_fragment(part).ok())
+        {
+            self.runs.lesson = Some(lesson.text);
+        }
+        self.lab
+            .change(|parts, _| parts.history.set_note(Link::note_in(link).unwrap_or_default()));
+        if !is_return && (self.is_starting() || !self.lab.history().has_run_of(&recording)) {
+            return self.runs.open(recording, event, &mut self.lab);
+        }
+        self.lab.end_opening();
+        if let Some(event) = event.filter(|_| !is_return) {
+            self.lab.go_to_event(event);
+        }
+    }
+}
+
+/// The glossary links each word to its first use.
+const fn needs_chapters(overlay: &Overlay) -> bool {
+    matches!(overlay, Overlay::Chapters | Overlay::Glossary(_))
+}

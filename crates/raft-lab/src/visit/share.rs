@@ -1,0 +1,121 @@
+//! The link to what is in sight.
+
+use crate::i18n::{self, Text};
+use crate::modes::place::Place;
+use crate::narration::notices::{Notice, Offer};
+use crate::visit::layout::{FullPage, StripOf};
+use crate::visit::route::STRIP_SUFFIX;
+use crate::visit::{Visit, texts};
+use raft_lessons::LessonLink;
+use raft_sim::Recording;
+use raft_sim::link::{Link, LinkError};
+
+/// What a link leads to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject<'a> {
+    /// The run on the stage, at its current event.
+    Run,
+    Summary,
+    /// The run in which an edit does harm, with its strip.
+    Verdict(&'a Recording),
+    /// What the address names. The text says what that is.
+    Address(Text),
+    Trace,
+}
+
+impl Subject<'_> {
+    /// Returns the sentence that says what the link opens.
+    pub const fn opens(self) -> Text {
+        match self {
+            Self::Run => texts::OPENS_RUN,
+            Self::Summary => texts::OPENS_STRIP,
+            Self::Verdict(_) => texts::OPENS_VERDICT,
+            Self::Address(text) => text,
+            Self::Trace => texts::TRACE_HAS_NO_LINK,
+        }
+    }
+}
+
+impl Visit {
+    /// Returns what is in sight. `verdict` is the run of the verdict that the tab *Rules* shows.
+    pub fn subject<'a>(&'a self, verdict: Option<&'a Recording>) -> Subject<'a> {
+        Subject::Address(match (&self.layout.full_page, self.current_place()) {
+            (Some(FullPage::Trace), _) => return Subject::Trace,
+            (Some(FullPage::Strip(StripOf::Run)), _) => return Subject::Summary,
+            (Some(FullPage::Strip(StripOf::Harm(run))), _) => return Subject::Verdict(run),
+            (Some(FullPage::Strip(StripOf::Table)), _) => texts::OPENS_ANSWER,
+            (Some(FullPage::Cards | FullPage::Challenges), _) => texts::OPENS_PAGE,
+            (None, Place::Opening | Place::Lab | Place::Link(_)) => {
+                return verdict.map_or(Subject::Run, Subject::Verdict);
+            }
+            (None, Place::Logs(logs)) if logs.questions.is_empty() && logs.watched.is_none() => {
+                texts::OPENS_TABLE
+            }
+            (None, Place::Logs(_)) => texts::OPENS_ANSWER,
+            (None, Place::Listed(_)) => texts::OPENS_QUESTIONS,
+            (None, _) if self.lab.modes().challenge().is_some() => texts::OPENS_CHALLENGE,
+            (None, _) => texts::OPENS_STEP,
+        })
+    }
+
+    /// Returns the link without the `#`, or the notice that says why there is none.
+    pub fn link(&self, subject: Subject) -> Result<String, Notice> {
+        let route = self.route();
+        match (subject, &route.place) {
+            (Subject::Run, _) => self.link_to_run(),
+            (Subject::Summary, _) => Ok(self.link_to_run()? + STRIP_SUFFIX),
+            (Subject::Verdict(run), _) => {
+                let (recording, event) = (run.clone(), None);
+                Ok(Link { recording, event }
+                    .to_fragment()
+                    .map_err(|error| notice(&error))?
+                    + STRIP_SUFFIX)
+            }
+            (Subject::Address(_), Some(Place::Lesson(lesson))) if route.full_page.is_none() => lesson
+                .to_fragment()
+                .map_err(|error| Notice::error(&error.to_string())),
+            (Subject::Address(_), _) => Ok(route.fragment()),
+            (Subject::Trace, _) => Err(Notice::new(subject.opens(), &[])),
+        }
+    }
+
+    /// Returns the link to what a frame can show: a lesson, or else the run on the stage.
+    pub fn link_for_frame(&self) -> Result<String, Notice> {
+        match self.current_place().fragment() {
+            lesson if self.lab.is_in_lesson() && self.lab.modes().logs().is_none() && !lesson.is_empty() => {
+                Ok(lesson)
+            }
+            _ => self.link_to_run(),
+        }
+    }
+
+    fn link_to_run(&self) -> Result<String, Notice> {
+        let lab = &self.lab;
+        let (recording, event) = (lab.recording(), lab.event());
+        let link = Link { recording, event }.to_fragment_with(lab.history().note());
+        let mut link = link.map_err(|error| notice(&error))?;
+        // Only with the user's own challenge can another page judge the moves.
+        if let (Some(_), Place::Lesson(LessonLink { text, .. })) =
+            (lab.modes().challenge(), self.current_place())
+            && let Ok(challenge) = (LessonLink { text, stop: None }).to_fragment()
+        {
+            link = link + "&" + &challenge;
+        }
+        if link.len() > Link::BYTES_MAX {
+            Err(too_long())
+        } else {
+            Ok(link)
+        }
+    }
+}
+
+fn too_long() -> Notice {
+    Notice::new(texts::link_too_long(Link::BYTES_MAX >> 10), &[Offer::Save])
+}
+
+fn notice(error: &LinkError) -> Notice {
+    match error {
+        LinkError::TooLong { .. } => too_long(),
+        _ => Notice::error(&i18n::error_text(error)),
+    }
+}

@@ -1,0 +1,186 @@
+//! Tests of addresses, entries and stored runs, in a browser of their own.
+
+mod browser;
+mod walk;
+
+use super::*;
+use crate::modes::place::LogsPlace;
+use browser::Tab;
+use raft_sim::given::{FIGURE_7, Table};
+use raft_sim::{Action, Instant, NodeId, Observed};
+
+#[test]
+fn released_addresses_open_their_place() {
+    for (typed, address, section) in [
+        ("", "opening", Section::Lab),
+        ("lab", "", Section::Lab),
+        ("Labor", "", Section::Lab),
+        ("tour", "tour/agree/one", Section::Tour),
+        ("tour/leader/votes", "tour/leader/votes", Section::Tour),
+        ("Break%20Raft", "gallery", Section::Gallery),
+        ("raft-knacken", "gallery", Section::Gallery),
+        (
+            "gallery/wiped-disk/commit",
+            "gallery/wiped-disk/commit",
+            Section::Gallery,
+        ),
+        ("challenges", "challenges", Section::Challenge),
+        ("challenge/elect-c", "challenge/elect-c", Section::Challenge),
+        ("practice/2a/vote", "practice/2a/vote", Section::Challenge),
+        (
+            "logs/A&B:1,1/C:1&history",
+            "logs/A%26B:1,1/C:1&history",
+            Section::Logs,
+        ),
+        ("rules/vote", "", Section::Lab),
+        ("glossary/majority", "", Section::Lab),
+    ] {
+        let tab = Tab::open("", typed);
+        let found = (
+            tab.address(),
+            tab.visit.section(),
+            tab.visit.lab.notice(),
+            tab.entries(),
+        );
+        assert_eq!(found, (address.to_owned(), section, None, 1), "{typed}");
+    }
+}
+
+#[test]
+fn unknown_address_is_reported_and_the_lab_plays() {
+    for typed in [
+        "xyz",
+        "tour/xyz",
+        "challenge/xyz",
+        "practice/xyz",
+        "rules/xyz",
+        "run=xyz",
+        "lesson=xyz",
+    ] {
+        let tab = Tab::open("", typed);
+        let lab = &tab.visit.lab;
+        assert!(
+            lab.notice().is_some_and(|notice| notice.is_error) && lab.playing(),
+            "{typed}"
+        );
+        assert!(tab.visit.is_ready() && tab.address().is_empty(), "{typed}");
+    }
+}
+
+#[test]
+fn bare_logs_has_figure_7_and_later_the_last_table() {
+    let mut tab = Tab::open("", "tour");
+    tab.type_address("logs");
+    assert_eq!(
+        tab.visit.lab.cluster().given(),
+        Table::parse(FIGURE_7).ok().as_ref()
+    );
+    tab.change(|visit| {
+        _ = visit
+            .lab
+            .change_logs(|logs, parts| logs.set_text(parts, "1 2\n1".to_owned()))
+    });
+    tab.visit_again("", "logs");
+    assert_eq!(tab.address(), "logs/1,2/1");
+}
+
+#[test]
+fn address_of_logs_is_read_as_it_was_written() {
+    for fragment in [
+        "logs",
+        "logs/1/1&safe&winners&loss=2,1",
+        "logs/1&winners&election=1",
+        "logs/1&watch",
+    ] {
+        assert_eq!(
+            Place::Logs(LogsPlace::parse(fragment).unwrap()).fragment(),
+            fragment
+        );
+    }
+}
+
+#[test]
+fn answers_that_an_earlier_release_has_left_in_the_entry_are_kept() {
+    let mut tab = Tab::open("", "practice/2a");
+    tab.set_state("+-/");
+    tab.reload();
+    assert_eq!(
+        tab.visit.lab.modes().practice().unwrap().view().marks,
+        [true, false]
+    );
+}
+
+#[test]
+fn damaged_entry_opens_without_a_panic() {
+    let mut tab = Tab::open("", "challenge/two-leaders");
+    tab.change(|visit| visit.lab.toggle_link(NodeId(2), NodeId(3)));
+    let state = tab.state();
+    for end in sweep::sample(0..state.len()) {
+        for damaged in [
+            state[..end].to_owned(),
+            format!("{}x{}", &state[..end], &state[end + 1..]),
+        ] {
+            tab.set_state(&damaged);
+            tab.reload();
+            assert!(tab.visit.is_ready());
+        }
+    }
+}
+
+#[test]
+fn last_visits_run_waits_behind_a_lesson_that_a_link_has_opened() {
+    let mut tab = Tab::open("?seed=2a", "");
+    tab.change(|visit| visit.lab.advance_to(Instant(1_000_000)));
+    tab.change(|visit| _ = visit.lab.act(Action::Stop { node: NodeId(2) }));
+    let recording = tab.visit.lab.recording();
+    for _ in 0..2 {
+        tab.visit_again("", "tour/leader/votes");
+        tab.type_address("gallery/figure-8");
+    }
+    tab.change(|visit| visit.open_section(Section::Lab));
+    assert_eq!(tab.visit.lab.recording(), recording);
+}
+
+#[test]
+fn fast_typing_stays_within_safaris_limit_and_ends_at_the_last_table() {
+    let mut tab = Tab::open("", "logs");
+    for entries in (1..=40).cycle().take(400) {
+        let text = "1 ".repeat(entries);
+        tab.visit
+            .lab
+            .change_logs(|logs, parts| logs.set_text(parts, text));
+        tab.wait(120);
+    }
+    tab.wait(2_000);
+    assert_eq!((tab.address().len(), tab.refusals()), ("logs".len() + 80, 0));
+}
+
+#[test]
+fn entry_that_the_browser_has_refused_is_written_later_and_back_never_leaves_the_site() {
+    let mut tab = Tab::open("?seed=2a", "");
+    for _ in 0..150 {
+        tab.visit.open_dialog(Overlay::Menu);
+        tab.wait(50);
+        tab.visit.layout.overlay = None;
+        tab.wait(50);
+    }
+    tab.visit.open_section(Section::Challenge);
+    tab.wait(31_000);
+    assert!(tab.refusals() > 0);
+    assert_eq!((tab.address(), tab.entries()), ("challenges".to_owned(), 2));
+}
+
+#[test]
+fn embedded_page_adds_no_entries_and_opens_logs_as_a_run() {
+    let mut tab = Tab::open("?embed=1", "tour/leader");
+    for _ in 0..6 {
+        tab.change(|visit| _ = visit.lab.go_on());
+    }
+    assert!(tab.entries() == 1 && tab.address() != "tour/leader");
+    let tab = Tab::open("?embed=1", "logs/1,1/1&history");
+    let lab = &tab.visit.lab;
+    assert!(
+        lab.cluster().nodes() == 2 && !lab.playing() && !lab.is_in_lesson() && !tab.visit.layout.is_covered()
+    );
+    assert_eq!(lab.cluster().now(), Instant::ZERO);
+}
