@@ -1133,17 +1133,16 @@ const AREAS: Record<string, Checks> = {
       await user.press("logs-later");
       await shows(page, '[data-occurs="yes"] [data-strip-panel]', 3);
     },
-    "tab-logs stage:election watch-election run-from-here back-to-table": async ({ user, page }) => {
+    "stage:election watch-election run-from-here back-to-table": async ({ user, page }) => {
       await visit(page, "logs/1,2/1/1");
-      await user.press("tab-feed");
-      await user.press("tab-logs");
       await user.press("who-can-win");
       for (const name of ["stage:election", "watch-election", "run-from-here"]) {
-        await user.press(name);
-        await shows(page, '[data-command="back-to-table"]');
-        await user.press("back-to-table");
         await shows(page, '[data-can-win="ABC"]');
+        await user.press(name);
+        await shows(page, "[data-logs]", 0);
+        await user.press("back-to-table");
       }
+      await shows(page, "[data-logs]");
     },
   },
 

@@ -455,7 +455,13 @@ impl Walk {
         self.steps.push("share".to_owned());
         let (address, visit) = (self.tab.address(), &self.tab.visit);
         let subject = visit.subject(None);
-        let friend = Tab::open("", &visit.link(subject).unwrap()).visit;
+        let link = visit.link(subject).unwrap();
+        // The command line and the element read links to runs, too.
+        assert!(
+            !link.starts_with("run=") || Link::from_address(&link).is_ok(),
+            "{link}"
+        );
+        let friend = Tab::open("", &link).visit;
         let (steps, page) = (self.steps.join(", "), friend.layout.full_page.clone());
         let at = |lab: &Lab| (lab.recording(), lab.event());
         match subject {
