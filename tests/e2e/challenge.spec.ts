@@ -107,8 +107,8 @@ test("an own challenge needs no solution, and the link to a solution carries it"
   await lab.command("course-run").click();
   await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
   await lab.command("course-proof").click();
-  await expect(page).toHaveURL(/#run=.*&lesson=/);
-  const link = page.url();
+  await expect(page.locator('[data-field="link"]')).toHaveValue(/#run=.*&lesson=/);
+  const link = await page.locator('[data-field="link"]').inputValue();
   await page.goto("about:blank");
   await page.goto(link);
   await expect(page.locator("[data-notice]")).toContainText("Mine");

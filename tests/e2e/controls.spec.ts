@@ -1126,6 +1126,14 @@ const AREAS: Record<string, Checks> = {
       await user.press("which-are-safe");
       await shows(page, '[data-can-win="BDE"][data-safe="9"]');
     },
+    "logs copy-run-link": async ({ user, page }) => {
+      await user.press("logs");
+      await shows(page, "[data-logs]");
+      await user.press("share");
+      await user.press("copy-run-link");
+      await expect(page.locator('[data-field="link"]')).toHaveValue(/#run=/);
+      await closeDialog(page);
+    },
     "logs-history logs-later": async ({ user, page }) => {
       await visit(page, "logs/1/1/2");
       await user.press("logs-history");

@@ -141,11 +141,11 @@ test("dialog opened by a URL stays open when another dialog closes at the same m
   await lab.open({ seed: "2a" });
   await page.evaluate(() => void (location.hash = "glossary/majority"));
   await expect(page.locator('[data-dialog="glossary"]')).toBeVisible();
-  // The browser fires a dialog's `close` event later, possibly after `hashchange`.
+  // The browser fires a dialog's `close` event later, possibly after `popstate`.
   await page.evaluate(() => {
     history.replaceState(null, "", "#glossary/cluster");
     document.querySelector<HTMLDialogElement>("dialog")!.requestClose();
-    dispatchEvent(new Event("hashchange"));
+    dispatchEvent(new Event("popstate"));
   });
   await expect(page.locator('[data-dialog="glossary"] [aria-current="true"]')).toHaveAttribute("data-word", "cluster");
   // Check again after the `close` event has fired.

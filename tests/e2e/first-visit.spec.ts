@@ -101,8 +101,8 @@ test("the lab at rest has few controls in sight", async ({ lab, page }) => {
   await lab.leader();
   await expect(page.locator("[data-caption]").getByText("Why?")).toBeVisible();
   const all = await controls(lab);
-  // Eight are those of the header.
-  expect(all.length, all.join(", ")).toBeLessThanOrEqual(8 + 16);
+  // Nine are those of the header.
+  expect(all.length, all.join(", ")).toBeLessThanOrEqual(9 + 16);
 });
 
 test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {

@@ -63,7 +63,7 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "false", { timeout: 60_000 });
   await lab.command("practice-next").press("Enter");
   await expect(panel(page)).toContainText("2 of 10");
-  await lab.command("share").click();
+  await lab.share("copy-link");
   await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(address);
 });
 

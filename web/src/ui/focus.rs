@@ -20,7 +20,7 @@ const SKIPPED_SELECTOR: &str = "button, a, summary, label, [role=slider], .scrol
 
 pub struct FocusKeeper {
     state: Rc<State>,
-    _listeners: [Listener<Event>; 4],
+    _listeners: [Listener<Event>; 5],
 }
 
 #[derive(Default)]
@@ -48,6 +48,7 @@ impl FocusKeeper {
                 }),
                 // A component can render without the page.
                 on("keyup", |state, _| state.restore()),
+                on("hashchange", |state, _| state.refocus()),
             ],
             state,
         }
@@ -64,6 +65,20 @@ impl State {
         let focused = target(event).filter(|target| target.local_name() != "body");
         self.path
             .replace(successors(focused, |element| element.parent_element()).collect());
+    }
+
+    /// After a link within the page, the browser takes the focus from the element to which the page has just moved it.
+    fn refocus(&self) {
+        let is_lost = self.uses_keys.get() && focused().is_some_and(|focused| focused.local_name() == "body");
+        let last = self.path.borrow().first().cloned();
+        if let Some(last) = last.filter(|_| {
+            is_lost
+                && window()
+                    .document()
+                    .is_some_and(|page| page.has_focus() == Ok(true))
+        }) {
+            let _ = last.unchecked_ref::<HtmlElement>().focus();
+        }
     }
 
     fn restore(&self) {

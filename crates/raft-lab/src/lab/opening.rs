@@ -9,10 +9,7 @@ impl Lab {
     /// Leaves a lesson, and shows the opening.
     pub fn show_opening(&mut self) {
         self.go_home();
-        self.change(|parts, modes| {
-            modes.failing.switch(false);
-            modes.opening.show(parts);
-        });
+        self.change(|parts, modes| modes.opening.show(parts));
     }
 
     /// Shows the full page, in which the run goes on.

@@ -153,6 +153,7 @@ pub enum OpenLesson {
 }
 
 /// An open lesson directs its run. Without one, the origin of the run decides, unless the page keeps failing.
+/// The failing waits while the opening is shown.
 #[derive(Debug, Default)]
 pub struct Modes {
     pub(crate) lesson: Option<OpenLesson>,
@@ -184,7 +185,7 @@ macro_rules! current {
             (_, Some(OpenLesson::Practice(round))) => &$($mut)? **round,
             (_, Some(OpenLesson::Logs(logs))) => &$($mut)? **logs,
             (Origin::RealCluster, None) => &$($mut)? $modes.real,
-            (_, None) if $modes.failing.is_on() => &$($mut)? $modes.failing,
+            (_, None) if $modes.failing.is_on() && !$modes.opening.is_newcomer() => &$($mut)? $modes.failing,
             (Origin::Table, None) => &$($mut)? $modes.given,
             (Origin::Search, None) => &$($mut)? $modes.rewritten,
             (Origin::Opening, None) => &$($mut)? $modes.opening,

@@ -75,9 +75,8 @@ impl Autosave {
         }
     }
 
-    /// Gives a new run its own entry in the list of recent runs. The last visit's run stays in that list.
+    /// Gives a new run its own entry in the list of recent runs.
     pub(super) fn new_run(&mut self) {
-        self.last = None;
         self.started_at = self.host.unix_millis().max(self.started_at.saturating_add(1));
     }
 

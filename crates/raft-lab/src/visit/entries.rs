@@ -36,6 +36,8 @@ enum Change {
 #[derive(Debug, Default)]
 pub(super) struct Entries {
     current: Entry,
+    /// The fragment and the state that the browser had when the page last read or wrote them.
+    seen: (String, Option<String>),
     /// `false` until the entry at which the browser has arrived has been given its route.
     is_written: bool,
     /// The time until which the page waits for the browser to go back.
@@ -62,8 +64,12 @@ impl Entries {
     /// Reads the entry at which the browser is now.
     pub(super) fn arrive(&mut self, (fragment, state): (String, Option<String>), host: &dyn Host) -> Arrival {
         let was_expected = self.back_until.take().is_some();
+        self.seen = host.entry();
         let Some(entry) = state.as_deref().and_then(Entry::read) else {
-            (self.current.group, self.current.is_on_top) = (self.next_group(host), false);
+            self.current = Entry {
+                group: self.next_group(host),
+                ..Entry::default()
+            };
             self.is_written = false;
             return Arrival::Address(fragment, state);
         };
@@ -74,6 +80,11 @@ impl Entries {
             (true, false) => Arrival::SamePlace(route),
             (false, _) => Arrival::Stored(route),
         }
+    }
+
+    /// Returns the route of the entry at which the page was loaded, as long as no other has been written.
+    pub(super) fn unopened(&self) -> Option<&Route> {
+        (!self.is_written).then_some(&self.current.route)
     }
 
     fn next_group(&self, host: &dyn Host) -> u64 {
@@ -96,6 +107,11 @@ impl Entries {
 
     pub(super) const fn wake(&mut self) {
         self.has_timer = false;
+    }
+
+    /// Returns `true` if this route would be written into an entry whose arrival a busy page has not yet been told.
+    pub(super) fn has_missed_arrival(&self, route: &Route, host: &dyn Host) -> bool {
+        self.back_until.is_none() && *route != self.current.route && host.entry() != self.seen
     }
 
     /// Gives this route an entry. Must be called after each change, and again when the browser arrives or a timer ends.
@@ -132,7 +148,7 @@ impl Entries {
         self.paid_until = self.paid_until.clamp(now, now + BURST * pause);
         let must_wait = can_wait && self.paid_until + pause > now + BURST * pause;
         if !must_wait && host.write_entry(&entry.route.fragment(), &entry.write(), is_new) {
-            (self.current, self.is_written) = (entry, true);
+            (self.current, self.is_written, self.seen) = (entry, true, host.entry());
             self.paid_until += pause;
         } else if !std::mem::replace(&mut self.has_timer, true) {
             host.set_timer(PAUSE_MILLIS.into(), Timer::Entry);

@@ -26,6 +26,7 @@ use crate::modes::card::Card;
 use crate::modes::place::Place;
 use crate::modes::presentation::{self, Section};
 use crate::playback::clock::Speed;
+use crate::saved::KEEPS_FAILING;
 use autosave::{Autosave, CRASH_MARK_KEY};
 use entries::{Arrival, Entries};
 use host::{Host, Timer};
@@ -112,10 +113,13 @@ impl Visit {
         } else if is_bare && !start.has_params() && visit.is_newcomer() {
             visit.host.write(NEWCOMER_KEY, Some("yes"));
             arrival = Arrival::Stored(Place::Opening.into());
-        } else if matches!(arrival, Arrival::Stored(_)) {
-            // Earlier entries may need the lab's runs, also if the visitor carries a lesson's run over first.
-            visit.runs.go_home(&mut visit.lab);
         }
+        // A link replaces the last visit's run, which stays among the recent ones.
+        if matches!(&arrival, Arrival::Address(fragment, _) if matches!(Place::parse(fragment), Some(Place::Link(_))))
+        {
+            visit.runs.autosave.last = None;
+        }
+        visit.runs.restore(&mut visit.lab);
         visit.arrive(arrival);
         visit
     }
@@ -224,9 +228,14 @@ impl Visit {
             .branches()
             .get(lab.branches().current())
             .filter(|_| !lab.is_in_lesson());
+        let failing = if lab.modes().failing.is_on() {
+            KEEPS_FAILING
+        } else {
+            ""
+        };
         Route {
             place: Some(self.current_place()),
-            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run())),
+            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run()) + failing),
             slides: layout.slides,
             // The inspector comes and goes with each click, and a reload clears the selection.
             tab: Some(layout.tab)
@@ -259,10 +268,14 @@ impl Visit {
         if std::mem::replace(&mut layout.home_tab, home) == layout.tab {
             layout.tab = home;
         }
-        if self.pending.is_none() {
+        // The program that serves the page has not said yet what it shows.
+        let awaits_report = self.lab.modes().real.is_live() && !self.lab.cluster().is_real();
+        if self.pending.is_none() && !awaits_report {
             let route = self.route();
             self.remember(route.place.as_ref());
-            self.entries.follow(route, &*self.host);
+            if !self.entries.has_missed_arrival(&route, &*self.host) {
+                self.entries.follow(route, &*self.host);
+            }
         }
     }
 
@@ -277,7 +290,7 @@ impl Visit {
             }
         }
         if let Some(game) = self.lab.modes().challenge()
-            && let Some(moves) = game.result()
+            && let Some(moves) = game.number().and(game.result())
             && let name = &game.challenge().name
             && best_result(name, &*self.host).is_none_or(|best| moves < best)
         {

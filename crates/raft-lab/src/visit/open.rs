@@ -8,6 +8,7 @@ use crate::modes::place::{Place, Step};
 use crate::modes::presentation::Section;
 use crate::modes::{LISTED, challenge};
 use crate::narration::notices::Offer;
+use crate::saved::KEEPS_FAILING;
 use crate::visit::host::File;
 use crate::visit::layout::{FullPage, Overlay, Panel};
 use crate::visit::route::Route;
@@ -43,10 +44,16 @@ impl Visit {
 
     /// Goes to a place or a page, as a button does. A presentation goes on.
     pub fn open(&mut self, route: impl Into<Route>) {
-        self.go(Route {
-            slides: self.layout.slides,
-            ..route.into()
-        });
+        let (route, slides) = (route.into(), self.layout.slides);
+        // After a reload, `raftarium open` serves its lesson again.
+        let stored = self
+            .entries
+            .unopened()
+            .filter(|stored| match (&stored.place, &route.place) {
+                (Some(Place::Lesson(stored)), Some(Place::Lesson(served))) => stored.text == served.text,
+                _ => false,
+            });
+        self.go(stored.cloned().unwrap_or(Route { slides, ..route }));
     }
 
     pub fn open_dialog(&mut self, overlay: Overlay) {
@@ -179,12 +186,6 @@ impl Visit {
             self.host.fetch(File::Chapters);
             return false;
         }
-        // A link replaces the last visit's run, which then need not be loaded.
-        if matches!(route.place, Some(Place::Lab | Place::Opening))
-            || route.place.is_none() && !self.lab.is_in_lesson()
-        {
-            self.runs.go_home(&mut self.lab);
-        }
         !self.runs.is_loading()
     }
 
@@ -243,7 +244,10 @@ impl Visit {
                 } else {
                     logs.table()
                 } {
-                    Ok(table) => self.runs.run_table(&table, &mut self.lab),
+                    Ok(table) => {
+                        self.runs.run_table(&table, &mut self.lab);
+                        self.runs.link = Some(place.fragment());
+                    }
                     Err(error) => self.lab.show_error(crate::modes::given::texts::bad_table(&error)),
                 }
             }
@@ -337,7 +341,9 @@ impl Visit {
     }
 
     /// Shows the lab's run with this label, where it was left. Returns `false` if the lab does not have it.
-    fn return_to_run(&mut self, wanted: &str) -> bool {
+    fn return_to_run(&mut self, progress: &str) -> bool {
+        self.runs.go_home(&mut self.lab);
+        let wanted = progress.trim_end_matches(KEEPS_FAILING);
         let (lab, branches) = (&self.lab, self.lab.branches());
         let found = branches
             .all()
@@ -353,6 +359,8 @@ impl Visit {
         self.lab.switch(id);
         self.lab.seek(at);
         self.lab.dismiss();
+        self.lab
+            .change(|_, modes| modes.failing.switch(wanted != progress));
         self.runs.changed(&mut self.lab);
         true
     }
@@ -378,8 +386,7 @@ impl Visit {
             Ok(link) => link,
             Err(error) => return self.lab.show_error(i18n::error_text(&error)),
         };
-        self.lab.go_home();
-        let is_return = self.return_to_run(run) && self.lab.cluster().seed() == recording.seed;
+        let is_return = self.return_to_run(run);
         self.runs.link = Some(link.to_owned());
         if let Some(lesson) = link
             .split('&')
@@ -389,7 +396,7 @@ impl Visit {
         }
         self.lab
             .change(|parts, _| parts.history.set_note(Link::note_in(link).unwrap_or_default()));
-        if !is_return && (self.is_starting() || !self.lab.history().has_run_of(&recording)) {
+        if !self.lab.history().has_run_of(&recording) || self.is_starting() && !is_return {
             return self.runs.open(recording, event, &mut self.lab);
         }
         self.lab.end_opening();

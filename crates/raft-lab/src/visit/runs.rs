@@ -30,7 +30,7 @@ pub struct Runs {
     pub autosave: Autosave,
     /// `true` until the page has opened its first address. Until then, the lab's run only holds the place.
     pub(super) is_starting: bool,
-    /// The link that has opened the lab's run, until that changes.
+    /// The address that has opened the lab's run, until that changes.
     pub(super) link: Option<String>,
     /// The text of the last lesson that the user opened from a file or a link.
     pub(super) lesson: Option<String>,
@@ -108,13 +108,17 @@ impl Runs {
         }
     }
 
-    /// Returns from a lesson to the lab. If the page was opened with that lesson, begins to restore the last visit's run.
-    pub(super) fn go_home(&mut self, lab: &mut Lab) {
-        lab.go_home();
-        if let Some((recording, event)) = (!self.is_loading())
-            .then(|| self.autosave.begin_restore())
-            .flatten()
-        {
+    /// Returns from a lesson to the lab.
+    pub(super) fn go_home(&self, lab: &mut Lab) {
+        if lab.is_in_lesson() {
+            lab.go_home();
+            self.host.keep_for_crash(lab.history().replayable_recording());
+        }
+    }
+
+    /// Begins to load the lab of the last visit, if there is one.
+    pub(super) fn restore(&mut self, lab: &mut Lab) {
+        if let Some((recording, event)) = self.autosave.begin_restore() {
             self.load(recording, event, lab);
         }
     }
@@ -135,8 +139,8 @@ impl Runs {
 
     /// Opens a recording in the lab: at an event, or else at its first violated invariant or its beginning.
     pub(super) fn open(&mut self, recording: Recording, event: Option<EventId>, lab: &mut Lab) {
-        lab.go_home();
-        self.autosave.last = None;
+        self.finish_restoring(lab);
+        self.go_home(lab);
         self.load(recording, event, lab);
     }
 

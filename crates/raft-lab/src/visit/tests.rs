@@ -7,6 +7,7 @@ use super::*;
 use crate::modes::place::LogsPlace;
 use browser::Tab;
 use raft_sim::given::{FIGURE_7, Table};
+use raft_sim::link::Link;
 use raft_sim::{Action, Instant, NodeId, Observed};
 
 #[test]
@@ -128,7 +129,7 @@ fn damaged_entry_opens_without_a_panic() {
 }
 
 #[test]
-fn last_visits_run_waits_behind_a_lesson_that_a_link_has_opened() {
+fn last_visits_run_outlasts_a_visit_that_begins_in_a_lesson() {
     let mut tab = Tab::open("?seed=2a", "");
     tab.change(|visit| visit.lab.advance_to(Instant(1_000_000)));
     tab.change(|visit| _ = visit.lab.act(Action::Stop { node: NodeId(2) }));
@@ -137,8 +138,39 @@ fn last_visits_run_waits_behind_a_lesson_that_a_link_has_opened() {
         tab.visit_again("", "tour/leader/votes");
         tab.type_address("gallery/figure-8");
     }
-    tab.change(|visit| visit.open_section(Section::Lab));
+    tab.change(|visit| visit.runs.replace(&mut visit.lab, Lab::open_in_lab));
+    tab.visit_again("", "");
+    tab.change(|visit| visit.lab.switch_back());
     assert_eq!(tab.visit.lab.recording(), recording);
+}
+
+#[test]
+fn reload_without_storage_opens_the_link_although_the_first_run_has_its_seed() {
+    let mut run = Run::new(Settings::plain(), raft_sim::OPENING_SEED).unwrap();
+    run.advance_to(Instant(500_000));
+    run.act(Action::Stop { node: NodeId(2) }).unwrap();
+    let (recording, event) = (run.recording(), None);
+    let mut tab = Tab::open("?embed=1", &Link { recording, event }.to_fragment().unwrap());
+    tab.reload();
+    assert_eq!(tab.visit.lab.recording(), run.recording());
+}
+
+#[test]
+fn own_challenge_with_the_name_of_a_built_in_one_stores_no_result() {
+    let text = crate::modes::challenge::CHALLENGES[0].to_owned();
+    for (place, best) in [
+        (Place::Lesson(LessonLink { text, stop: None }), None),
+        (Place::Challenge("elect-c".to_owned()), Some(1)),
+    ] {
+        let mut tab = Tab::open("", &place.fragment());
+        tab.change(|visit| {
+            visit.lab.act(Action::TimeOut { node: NodeId(3) });
+            visit.lab.play(true);
+            (0..600).for_each(|_| visit.lab.frame(100_000));
+        });
+        assert!(tab.visit.lab.modes().challenge().unwrap().is_solved());
+        assert_eq!(best_result("elect-c", &*tab.visit.host()), best);
+    }
 }
 
 #[test]
@@ -177,7 +209,8 @@ fn embedded_page_adds_no_entries_and_opens_logs_as_a_run() {
         tab.change(|visit| _ = visit.lab.go_on());
     }
     assert!(tab.entries() == 1 && tab.address() != "tour/leader");
-    let tab = Tab::open("?embed=1", "logs/1,1/1&history");
+    let mut tab = Tab::open("?embed=1", "logs/1,1/1&history");
+    tab.reload();
     let lab = &tab.visit.lab;
     assert!(
         lab.cluster().nodes() == 2 && !lab.playing() && !lab.is_in_lesson() && !tab.visit.layout.is_covered()

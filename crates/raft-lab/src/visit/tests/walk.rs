@@ -42,6 +42,7 @@ struct Stage {
     progress: String,
     /// The number of one of the lab's runs. All entries with that run show its latest state.
     run: Option<usize>,
+    is_failing: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -163,6 +164,7 @@ impl Walk {
                 subject,
                 progress,
                 run,
+                is_failing: self.lab().facts().failing,
             }),
             covers: covers(&self.tab.visit),
         }
@@ -174,20 +176,19 @@ impl Walk {
     }
 
     fn check(&mut self) {
-        let stage = self.stage().clone();
-        if let Some(run) = stage.run.filter(|run| *run != self.run) {
-            (self.run, self.is_failing) = (run, false);
+        let (run, was_failing) = (self.stage().run, self.stage().is_failing);
+        if let Some(run) = run.filter(|run| *run != self.run) {
+            (self.run, self.is_failing) = (run, was_failing);
         }
-        let (view, steps) = (self.view(), self.steps.join(", "));
+        self.stage().is_failing = self.is_failing && run.is_some();
+        let (stage, view, steps) = (self.stage().clone(), self.view(), self.steps.join(", "));
         assert_eq!(
             (view.stage, &view.covers),
-            (Some(stage.clone()), &self.stack[self.at].covers),
+            (Some(stage), &self.stack[self.at].covers),
             "{steps}"
         );
-        if stage.run.is_some() {
-            self.is_failing &= !self.lab().is_in_opening();
-            let found = (state_of_run(self.lab()), self.lab().facts().failing);
-            assert_eq!(found, (self.runs[self.run], self.is_failing), "{steps}");
+        if run.is_some() {
+            assert_eq!(state_of_run(self.lab()), self.runs[self.run], "{steps}");
         }
         assert_eq!(self.tab.entries(), self.at + 1, "{steps}");
     }
