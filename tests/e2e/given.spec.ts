@@ -91,7 +91,7 @@ test("on a phone the editor leaves the board in sight, and makes way for a proof
 test("undo brings back the table that an example has replaced", async ({ lab, page }) => {
   await page.goto("./#logs/1");
   await field(lab).fill("1 2\n1");
-  await page.getByRole("button", { name: "Figure 7" }).click();
+  await page.getByRole("link", { name: "Figure 7" }).click();
   for (const [key, text, nodes] of [["z", "1 2\n1", 2], ["Shift+z", FIGURE_7, 7], ["z", "1 2\n1", 2]] as const) {
     await field(lab).press(`ControlOrMeta+${key}`);
     await expect(field(lab)).toHaveValue(text);

@@ -124,7 +124,7 @@ impl App {
             }
             Command::Slides => return present::toggle(lab, layout),
             Command::UpdatePage => menu::update_page(),
-            Command::Tour => return open(Overlay::Chapters),
+            Command::Tour => self.visit.open(FullPage::Chapters),
             Command::Lab => self.visit.open(Section::Lab),
             Command::Gallery => self.visit.open(Section::Gallery),
             Command::Logs => self.visit.open(Section::Logs),

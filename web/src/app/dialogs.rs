@@ -91,12 +91,6 @@ impl App {
             Overlay::Branches => self.controls.comparison.dialog(page),
             Overlay::Recent => autosave::dialog(page, &self.visit, &link.callback(Msg::Recent)),
             Overlay::LessonErrors(faults) => errors_view(faults, onclose),
-            Overlay::Chapters => chapters(
-                self.visit.last_step(),
-                page.lab.is_in_chapter(),
-                &self.tour.onpress(),
-                onclose,
-            ),
             Overlay::Recap => recap(rules::invitation(), &self.tour.onpress(), onclose),
             Overlay::Glossary(word) => glossary(*word, &self.tour.onpress(), onclose),
             Overlay::Card => gallery::dialog(page, link.callback(Msg::Gallery)).unwrap_or_default(),
@@ -111,6 +105,12 @@ impl App {
                 &self.visit.cards,
                 rules::invitation(),
                 link.callback(Msg::Gallery),
+            ),
+            FullPage::Chapters => chapters(
+                self.visit.last_step(),
+                page.lab.is_in_chapter(),
+                &self.tour.onpress(),
+                page.onleave(),
             ),
             FullPage::Challenges => challenges::list(page, self.visit.host(), &self.tour.onpress()),
             FullPage::Strip(_) => {

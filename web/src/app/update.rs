@@ -15,7 +15,6 @@ use crate::features::why::state as why;
 use crate::features::{autosave, preferences, side_panel};
 use crate::i18n::Language;
 use crate::stage::Stage;
-use raft_lab::Lab;
 use raft_lab::command::search::Choice;
 use raft_lab::modes::focus::Focus;
 use raft_lab::visit::Visit;
@@ -209,7 +208,7 @@ impl App {
             Request::RevealStage => layout.reveal_stage(),
             Request::GoTo(route) => self.visit.open(route),
             Request::OpenSection(section) => self.visit.open_section(section),
-            Request::OpenInLab => runs.replace(lab, Lab::open_in_lab),
+            Request::OpenInLab => runs.take_over(lab),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
             Request::OpenTrace(trace, labels) => {

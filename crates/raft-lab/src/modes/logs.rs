@@ -85,9 +85,14 @@ impl Logs {
         self.watched.is_some()
     }
 
-    /// Returns the elections of the table, once they are asked for.
+    /// Returns the elections of the table, while they are the latest answer.
     pub fn candidates(&self) -> &[Candidate] {
-        self.answers.candidates.as_deref().unwrap_or_default()
+        let is_latest = self.questions.last() == Some(&Question::Winners);
+        self.answers
+            .candidates
+            .as_deref()
+            .filter(|_| is_latest)
+            .unwrap_or_default()
     }
 
     /// Takes the text of the editor. If it is no table, the board stays as it is, without answers.

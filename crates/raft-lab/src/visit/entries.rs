@@ -178,7 +178,7 @@ impl Entry {
 
 /// Returns `true` for a dialog that is read like a page, and that Back returns to.
 const fn is_destination(overlay: &Overlay) -> bool {
-    matches!(overlay, Overlay::Chapters | Overlay::Recap | Overlay::Glossary(_))
+    matches!(overlay, Overlay::Recap | Overlay::Glossary(_))
 }
 
 /// With `ignores_dialog`, the dialog of `old` counts as closed.

@@ -28,7 +28,6 @@ pub enum Overlay {
     Recent,
     /// The errors in a lesson that could not be opened.
     LessonErrors(Vec<String>),
-    Chapters,
     /// The summary that ends the tour.
     Recap,
     /// The glossary, optionally opened at a term.
@@ -40,6 +39,7 @@ pub enum Overlay {
 /// A page that fills the window below the header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FullPage {
+    Chapters,
     Cards,
     Challenges,
     Strip(StripOf),

@@ -48,6 +48,9 @@ const LOGS_KEY: &str = "raftarium.logs";
 /// With the name of a challenge: the fewest moves that have solved it.
 const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
 
+/// In the progress of the lab, this line or [`KEEPS_FAILING`] may follow the label of its run.
+const PAUSED: &str = "\npaused";
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Cards {
     /// Not requested yet.
@@ -202,10 +205,10 @@ impl Visit {
 
     /// Returns the part of the page that is open.
     pub fn section(&self) -> Section {
-        match (&self.layout.overlay, &self.layout.full_page) {
-            (Some(Overlay::Chapters), _) => Section::Tour,
-            (_, Some(FullPage::Challenges)) => Section::Challenge,
-            (_, Some(FullPage::Cards)) => Section::Gallery,
+        match self.layout.full_page {
+            Some(FullPage::Chapters) => Section::Tour,
+            Some(FullPage::Challenges) => Section::Challenge,
+            Some(FullPage::Cards) => Section::Gallery,
             _ => self.lab.presentation().section,
         }
     }
@@ -228,14 +231,19 @@ impl Visit {
             .branches()
             .get(lab.branches().current())
             .filter(|_| !lab.is_in_lesson());
-        let failing = if lab.modes().failing.is_on() {
-            KEEPS_FAILING
-        } else {
-            ""
-        };
+        let marks = [
+            (lab.modes().failing.is_on(), KEEPS_FAILING),
+            (!lab.playing(), PAUSED),
+        ];
+        let marks = String::from_iter(
+            marks
+                .into_iter()
+                .filter(|(is_set, _)| *is_set)
+                .map(|(_, mark)| mark),
+        );
         Route {
             place: Some(self.current_place()),
-            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run()) + failing),
+            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run()) + &marks),
             slides: layout.slides,
             // The inspector comes and goes with each click, and a reload clears the selection.
             tab: Some(layout.tab)

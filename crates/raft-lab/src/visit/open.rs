@@ -14,7 +14,7 @@ use crate::visit::layout::{FullPage, Overlay, Panel};
 use crate::visit::route::Route;
 use crate::visit::runs::Loaded;
 use crate::visit::start::shown;
-use crate::visit::{Cards, LOGS_KEY, TOUR_KEY, Visit, home_tab, label, texts};
+use crate::visit::{Cards, LOGS_KEY, PAUSED, TOUR_KEY, Visit, home_tab, label, texts};
 use raft_lessons::{Lesson, LessonLink};
 use raft_sim::given::{FIGURE_7, Table};
 use raft_sim::link::Link;
@@ -58,7 +58,7 @@ impl Visit {
 
     pub fn open_dialog(&mut self, overlay: Overlay) {
         // Only a route can wait for the chapters.
-        if !needs_chapters(&overlay) || tour::is_loaded() {
+        if !matches!(overlay, Overlay::Glossary(_)) || tour::is_loaded() {
             return self.layout.overlay = Some(overlay);
         }
         self.go(Route {
@@ -72,7 +72,7 @@ impl Visit {
     pub fn open_section(&mut self, section: Section) {
         let has_begun = self.section() == Section::Tour || self.host.read(TOUR_KEY).is_some();
         if section == Section::Tour && has_begun && !self.lab.is_in_opening() {
-            self.open_dialog(Overlay::Chapters);
+            self.open(FullPage::Chapters);
         } else {
             self.open(section);
         }
@@ -181,8 +181,11 @@ impl Visit {
             (self.layout.full_page, self.layout.overlay) = (Some(FullPage::Cards), None);
             return false;
         }
-        let in_tour = matches!(route.place, Some(Place::Tour | Place::Chapter(_)));
-        if (in_tour || route.overlay.as_ref().is_some_and(needs_chapters)) && !tour::is_loaded() {
+        // The glossary links each word to its first use.
+        let needs_chapters = matches!(route.place, Some(Place::Tour | Place::Chapter(_)))
+            || route.full_page == Some(FullPage::Chapters)
+            || matches!(route.overlay, Some(Overlay::Glossary(_)));
+        if needs_chapters && !tour::is_loaded() {
             self.host.fetch(File::Chapters);
             return false;
         }
@@ -224,7 +227,11 @@ impl Visit {
         match place {
             Place::Lab => {
                 // The run of the bare address is dropped for another one while nothing has happened in it.
-                let is_default = route.progress.ends_with(&format!(" {:x}", default_run::SEED));
+                let is_default = route
+                    .progress
+                    .lines()
+                    .next()
+                    .is_some_and(|label| label.ends_with(&format!(" {:x}", default_run::SEED)));
                 if !self.return_to_run(&route.progress)
                     && is_default
                     && !default_run::is_of(self.lab.cluster())
@@ -343,7 +350,7 @@ impl Visit {
     /// Shows the lab's run with this label, where it was left. Returns `false` if the lab does not have it.
     fn return_to_run(&mut self, progress: &str) -> bool {
         self.runs.go_home(&mut self.lab);
-        let wanted = progress.trim_end_matches(KEEPS_FAILING);
+        let wanted = progress.lines().next().unwrap_or_default();
         let (lab, branches) = (&self.lab, self.lab.branches());
         let found = branches
             .all()
@@ -360,7 +367,8 @@ impl Visit {
         self.lab.seek(at);
         self.lab.dismiss();
         self.lab
-            .change(|_, modes| modes.failing.switch(wanted != progress));
+            .change(|_, modes| modes.failing.switch(progress.contains(KEEPS_FAILING)));
+        self.lab.play(!progress.contains(PAUSED));
         self.runs.changed(&mut self.lab);
         true
     }
@@ -404,9 +412,4 @@ impl Visit {
             self.lab.go_to_event(event);
         }
     }
-}
-
-/// The glossary links each word to its first use.
-const fn needs_chapters(overlay: &Overlay) -> bool {
-    matches!(overlay, Overlay::Chapters | Overlay::Glossary(_))
 }

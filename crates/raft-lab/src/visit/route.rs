@@ -19,9 +19,9 @@ pub(super) const SEPARATOR: char = '\u{1f}';
 
 /// A stored route has the position of its dialog in this list, so new ones go to the end.
 #[rustfmt::skip]
-const OVERLAYS: [Overlay; 17] = [
+const OVERLAYS: [Overlay; 16] = [
     Overlay::Keys, Overlay::Menu, Overlay::Palette, Overlay::Partition, Overlay::Scenes, Overlay::Share, Overlay::Find,
-    Overlay::Members, Overlay::Branches, Overlay::Recent, Overlay::Chapters, Overlay::Recap, Overlay::Card, Overlay::Glossary(None),
+    Overlay::Members, Overlay::Branches, Overlay::Recent, Overlay::Recap, Overlay::Card, Overlay::Glossary(None),
     Overlay::Link(String::new()), Overlay::Embed(String::new()), Overlay::LessonErrors(Vec::new()),
 ];
 /// The same for panels.
@@ -95,6 +95,7 @@ impl Route {
             .map_or((fragment, None), |(first, rest)| (first, Some(rest)))
         {
             ("gallery", None) => route = FullPage::Cards.into(),
+            ("chapters", None) => route = FullPage::Chapters.into(),
             ("summary", None) => route = FullPage::Strip(StripOf::Run).into(),
             ("glossary", word) => {
                 route.overlay = Some(glossary_at(&word.unwrap_or_default().replace("%20", " ")))
@@ -130,6 +131,7 @@ impl Route {
         let place = self.place.as_ref().map(Place::fragment).unwrap_or_default();
         match (&self.full_page, &self.place) {
             (None | Some(FullPage::Trace), _) => place,
+            (Some(FullPage::Chapters), _) => "chapters".to_owned(),
             (Some(FullPage::Cards), _) => "gallery".to_owned(),
             (Some(FullPage::Challenges), _) => "challenges".to_owned(),
             (Some(FullPage::Strip(StripOf::Run)), Some(Place::Link(_))) => place + STRIP_SUFFIX,
@@ -160,6 +162,7 @@ impl Route {
         };
         let page = match &self.full_page {
             None => String::new(),
+            Some(FullPage::Chapters) => "-chapters".to_owned(),
             Some(FullPage::Cards) => "-cards".to_owned(),
             Some(FullPage::Challenges) => "-challenges".to_owned(),
             Some(FullPage::Trace) => "-trace".to_owned(),
@@ -225,6 +228,7 @@ impl Route {
             sheet: panel(sheet),
             full_page: match page {
                 "" => None,
+                "-chapters" => Some(FullPage::Chapters),
                 "-cards" => Some(FullPage::Cards),
                 "-challenges" => Some(FullPage::Challenges),
                 "-trace" => Some(FullPage::Trace),

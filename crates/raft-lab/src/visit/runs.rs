@@ -7,6 +7,7 @@ use crate::i18n::{self, language};
 use crate::modes::challenge;
 use crate::modes::place::Watched;
 use crate::modes::rewritten::Rewritten;
+use crate::narration::notices::Offer;
 use crate::strip::Strip;
 use crate::visit::autosave::Autosave;
 use crate::visit::host::{Host, Timer};
@@ -93,6 +94,16 @@ impl Runs {
     pub fn run_table(&mut self, table: &Table, lab: &mut Lab) {
         self.replace_in_lab(lab, |lab| lab.begin_at_table(table));
         lab.play(self.autoplay.unwrap_or(true));
+        offer_way_back(lab);
+    }
+
+    /// Closes the lesson, and keeps its run in the lab.
+    pub fn take_over(&mut self, lab: &mut Lab) {
+        let own = lab.branches().stored().count() - lab.branches().all().len();
+        self.replace(lab, Lab::open_in_lab);
+        if own > 0 {
+            offer_way_back(lab);
+        }
     }
 
     /// Brings the run of a strip into sight, paused.
@@ -220,5 +231,11 @@ impl Runs {
         }
         self.cancel(lab);
         lab.show_error(error);
+    }
+}
+
+fn offer_way_back(lab: &mut Lab) {
+    if lab.branches().previous().is_some() {
+        lab.offer(texts::CARRIED_OVER, &[Offer::PreviousBranch]);
     }
 }

@@ -44,7 +44,7 @@ impl Visit {
             (Some(FullPage::Strip(StripOf::Run)), _) => return Subject::Summary,
             (Some(FullPage::Strip(StripOf::Harm(run))), _) => return Subject::Verdict(run),
             (Some(FullPage::Strip(StripOf::Table)), _) => texts::OPENS_ANSWER,
-            (Some(FullPage::Cards | FullPage::Challenges), _) => texts::OPENS_PAGE,
+            (Some(FullPage::Chapters | FullPage::Cards | FullPage::Challenges), _) => texts::OPENS_PAGE,
             (None, Place::Opening | Place::Lab | Place::Link(_)) => {
                 return verdict.map_or(Subject::Run, Subject::Verdict);
             }

@@ -11,7 +11,7 @@ use raft_sim::link::Link;
 use raft_sim::{Action, Instant, NodeId, Observed};
 
 #[test]
-fn released_addresses_open_their_place() {
+fn addresses_open_their_place() {
     for (typed, address, section) in [
         ("", "opening", Section::Lab),
         ("lab", "", Section::Lab),
@@ -25,6 +25,7 @@ fn released_addresses_open_their_place() {
             "gallery/wiped-disk/commit",
             Section::Gallery,
         ),
+        ("chapters", "chapters", Section::Tour),
         ("challenges", "challenges", Section::Challenge),
         ("challenge/elect-c", "challenge/elect-c", Section::Challenge),
         ("practice/2a/vote", "practice/2a/vote", Section::Challenge),
@@ -138,10 +139,29 @@ fn last_visits_run_outlasts_a_visit_that_begins_in_a_lesson() {
         tab.visit_again("", "tour/leader/votes");
         tab.type_address("gallery/figure-8");
     }
-    tab.change(|visit| visit.runs.replace(&mut visit.lab, Lab::open_in_lab));
+    tab.change(|visit| visit.runs.take_over(&mut visit.lab));
     tab.visit_again("", "");
     tab.change(|visit| visit.lab.switch_back());
     assert_eq!(tab.visit.lab.recording(), recording);
+}
+
+#[test]
+fn run_that_was_carried_over_offers_the_way_back_and_back_finds_the_lab_paused() {
+    let mut tab = Tab::open("?seed=2a", "");
+    tab.change(|visit| visit.lab.advance_to(Instant(1_000_000)));
+    tab.change(|visit| visit.lab.play(false));
+    tab.type_address("tour");
+    tab.change(|visit| visit.runs.take_over(&mut visit.lab));
+    assert_eq!(
+        tab.visit.lab.notice().unwrap().offers,
+        [crate::narration::notices::Offer::PreviousBranch]
+    );
+    (0..2).for_each(|_| tab.travel(-1));
+    let lab = &tab.visit.lab;
+    assert_eq!(
+        (lab.cluster().seed(), lab.now(), lab.playing()),
+        (0x2a, Instant(1_000_000), false)
+    );
 }
 
 #[test]

@@ -76,6 +76,10 @@ pub(super) const TOUR_NOT_LOADED: Text = Text::new(
 
 // ---- runs ----
 
+pub(super) const CARRIED_OVER: Text = Text::new(
+    "This cluster is now in the lab. Your earlier run is kept.",
+    "Dieser Cluster ist jetzt im Labor. Dein früherer Lauf bleibt erhalten.",
+);
 pub(super) const REOPENED: Text = Text::new(
     "Your run is open again, at its start. Press Play to see your actions again.",
     "Dein Lauf ist wieder offen, an seinem Anfang. Spiel ihn ab, um deine Aktionen wiederzusehen.",

@@ -9,9 +9,9 @@ use crate::i18n::{HOW_COULD_THEY_ARISE, OPEN_IN_LAB, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::modes::given::texts::{LOGS, bad_table, verdict, votes};
-use raft_lab::modes::place::Question;
+use raft_lab::modes::place::{Place, Question};
 use raft_lab::modes::proof::Proof;
-use raft_sim::given::TableError;
+use raft_sim::given::{Table, TableError};
 use raft_sim::{NodeId, node_name};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
@@ -21,12 +21,15 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
     let logs = lab.modes().logs()?;
     let error = logs.reading().and_then(|reading| reading.as_ref().err());
     let on = |msg: Msg| send.reform(move |_: MouseEvent| msg.clone());
-    let button = |name: &'static str, class: &'static str, label: Text, msg: Msg| {
-        let disabled = error.is_some() && !matches!(msg, Msg::Text(_));
-        html! { <button type="button" {class} data-command={name} {disabled} onclick={on(msg)}>{ label.now() }</button> }
+    let button = |name: &'static str, label: Text, msg: Msg| {
+        let disabled = error.is_some();
+        html! { <button type="button" class="button" data-command={name} {disabled} onclick={on(msg)}>{ label.now() }</button> }
     };
-    let examples = texts::EXAMPLES
-        .map(|(label, text)| button("logs-example", "button", label, Msg::Text(text.to_owned())));
+    // As links, they leave the visitor's table in the browser's history.
+    let examples = texts::EXAMPLES.into_iter().filter_map(|(label, text)| {
+        let href = format!("#{}", Place::of_table(&Table::parse(text).ok()?).fragment());
+        Some(html! { <a class="button" data-command="logs-example" {href}>{ label.now() }</a> })
+    });
     let status = error.map_or_else(
         || texts::good_text(logs.reading().and_then(|reading| reading.as_ref().ok())),
         bad_table,
@@ -50,7 +53,7 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
     Some(html! {
         <section class="logs-editor" aria-label={LOGS.now()}>
             <div class="logs-examples" role="group" aria-label={texts::EXAMPLES_NAME.now()}>
-                { for examples }{ button("run-from-here", "button", texts::RUN_FROM_HERE, Msg::Run) }
+                { for examples }{ button("run-from-here", texts::RUN_FROM_HERE, Msg::Run) }
             </div>
             <textarea class="field" data-field="logs" data-logs="" value={logs.text().to_owned()} {oninput} {onkeydown} wrap="off" spellcheck="false"
                       autocapitalize="off" autocorrect="off" aria-label={LOGS.now()} aria-invalid={error.map(|_| "true")} aria-describedby="logs-status logs-format" />
@@ -59,9 +62,9 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
                 { for error.map(marked_rows) }
             </div>
             <div class="logs-questions">
-                { button("who-can-win", "button", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
-                { button("which-are-safe", "button", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
-                { button("logs-history", "button", HOW_COULD_THEY_ARISE, Msg::AskHistory) }
+                { button("who-can-win", texts::WHO_CAN_WIN, Msg::Ask(Question::Winners)) }
+                { button("which-are-safe", texts::WHICH_ARE_SAFE, Msg::Ask(Question::Safe)) }
+                { button("logs-history", HOW_COULD_THEY_ARISE, Msg::AskHistory) }
             </div>
             <div class="logs-votes">{ for elections }</div>
             <p id="logs-format" class="quiet">{ texts::FORMAT.now() }</p>

@@ -1,10 +1,10 @@
-//! The dialog with all chapters of the tour, and a button that continues at the last visited step.
+//! The page with all chapters of the tour, and a button that continues at the last visited step.
 
 use crate::features::tour::chapter::bars;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::Press;
 use crate::i18n::language;
-use crate::ui::dialogs::Dialog;
+use crate::ui::cards_page::CardsPage;
 use raft_lab::modes::chapter::tour::{self, TOUR};
 use raft_lessons::CORE_CHAPTERS;
 use yew::prelude::*;
@@ -51,12 +51,11 @@ pub(crate) fn chapters(
         })
     };
     html! {
-        <Dialog name="chapters" title={words::CHAPTERS_TITLE.now()} {onclose}>
-            <p class="quiet">{ words::CHAPTERS_HELP.now() }</p>
+        <CardsPage name="chapters" title={words::CHAPTERS_TITLE.now()} says={words::CHAPTERS_HELP.now()} {onclose}>
             { for continue_button }
             <ol class="chapter-cards">{ for (0..CORE_CHAPTERS).filter_map(card) }</ol>
             <h3 class="chapter-extras">{ words::EXTRAS.now() }</h3>
             <ol class="chapter-cards">{ for (CORE_CHAPTERS..TOUR.len()).filter_map(card) }</ol>
-        </Dialog>
+        </CardsPage>
     }
 }

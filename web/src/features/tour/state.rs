@@ -112,7 +112,7 @@ fn handle(press: Press, lab: &mut Lab) -> Option<Request> {
         }
         // Below a card, the button with the title explains the card's rule.
         Press::Chapters if lab.modes().card().is_some() => return Some(Request::Open(Overlay::Card)),
-        Press::Chapters => return Some(Request::Open(Overlay::Chapters)),
+        Press::Chapters => return Some(Request::go_to(FullPage::Chapters)),
         Press::Section(section) => return Some(Request::OpenSection(section)),
         Press::TakeOver => return Some(Request::OpenInLab),
         Press::CopySolution => return Some(Request::CopyRunLink),

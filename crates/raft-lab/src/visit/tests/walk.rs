@@ -256,7 +256,7 @@ impl Walk {
             9 => {
                 let dialogs = [
                     Overlay::Menu,
-                    Overlay::Chapters,
+                    Overlay::Recap,
                     Overlay::Glossary(Some("term")),
                     Overlay::Link("a b".to_owned()),
                 ];
@@ -352,9 +352,7 @@ impl Walk {
             });
             self.add_run();
         } else if choice == 0 && self.lab().is_in_lesson() && modes.practice().is_none() {
-            self.leave("Open in lab", |visit| {
-                visit.runs.replace(&mut visit.lab, Lab::open_in_lab)
-            });
+            self.leave("Open in lab", |visit| visit.runs.take_over(&mut visit.lab));
             self.add_run();
         } else if let Some(open) = modes.chapter() {
             let guide = open.guide();
