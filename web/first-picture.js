@@ -20,12 +20,9 @@
     }
   };
 
-  // `Areas::new`: the log board is beside the network, or below it.
-  /** @type {(width: number, height: number) => [number, number]} */
-  const networkSize = (width, height) =>
-    width >= (height + 4 < 340 ? 440 : 460) && width >= height * 1.3
-      ? [width * 0.48, height]
-      : [width, height - Math.min(Math.max(195, height * 0.38), height * 0.5)];
+  // `Areas::without_board`: the network keeps the width that it will have beside the log board, or above it.
+  /** @type {(width: number, height: number) => number} */
+  const networkWidth = (width, height) => (width >= (height + 4 < 340 ? 440 : 460) && width >= height * 1.3 ? width * 0.48 : width);
 
   /** @type {(left: number, top: number, width: number, height: number) => Rect} */
   const rect = (left, top, width, height) => ({ left, top, right: left + width, bottom: top + height });
@@ -97,10 +94,12 @@
     app.setAttribute("data-compact", String(innerWidth < 760 || (innerWidth < 960 && (innerHeight >= 1.3 * innerWidth || innerHeight < 480))));
     const { width, height } = svg.getBoundingClientRect();
     const scale = clamp(Math.min(width / 1280, height / 640), 1, 1.6);
-    const { radius, centres } = layout(...networkSize(width / scale, (height - 4) / scale));
+    const network = networkWidth(width / scale, (height - 4) / scale);
+    const spare = network < width / scale ? 0 : Math.max((height - 4) / scale - network * 1.05, 0) / 2;
+    const [{ radius, centres }, left] = [layout(network, (height - 4) / scale - 2 * spare), (width - network * scale) / 2];
     for (const [node, disc] of [...svg.children].entries()) {
       const { x, y } = centres[node] ?? { x: 0, y: 0 };
-      disc.setAttribute("transform", `translate(${x * scale} ${y * scale + 2}) scale(${(radius * scale) / 44})`);
+      disc.setAttribute("transform", `translate(${left + x * scale} ${(y + spare) * scale + 2}) scale(${(radius * scale) / 44})`);
     }
   };
   addEventListener("resize", draw);

@@ -16,7 +16,7 @@ test("visit has the opening, and can leave it, when storage is denied", async ({
   });
   await page.goto("./");
   await expect(page.locator(".app")).toHaveAttribute("data-newcomer", "true");
-  await page.locator('[data-door="tour"]').click();
+  await page.locator('[data-place="tour"]').click();
   await expect(page.locator(".course")).toBeVisible();
   await expect(page.locator(".app")).not.toHaveAttribute("data-newcomer");
 });

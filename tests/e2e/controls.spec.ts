@@ -331,12 +331,12 @@ const AREAS: Record<string, Checks> = {
       expect((await cluster.recording()).seed).not.toMatch(/^0*2a$/);
       await user.press("start-fresh");
       await shows(page, "[data-newcomer] [data-node]", 5);
-      await user.press("show-all");
+      await user.press("place", '[data-place="lab"]');
     },
     opening: async ({ user, page }) => {
       await user.press("opening");
       await shows(page, "[data-newcomer] [data-node]", 5);
-      await user.press("show-all");
+      await user.press("place", '[data-place="lab"]');
     },
   },
 
@@ -1186,7 +1186,7 @@ const AREAS: Record<string, Checks> = {
 /** Checks that load the page themselves. */
 const OTHER_PAGES: Record<string, Checks> = {
   "first visit": {
-    "next-sentence previous-sentence try-stop try-cut try-split try-three try-undo try-send show-all": async ({ user, lab, page }) => {
+    "next-sentence previous-sentence try-stop try-cut try-split try-undo door": async ({ user, lab, page }) => {
       await page.goto("./");
       await expect(lab.nodes().first()).toBeVisible();
       await page.keyboard.press(" ");
@@ -1196,7 +1196,7 @@ const OTHER_PAGES: Record<string, Checks> = {
       await user.press("previous-sentence");
       await shows(page, ".opening-dots [data-done]", done);
       await lab.skipToInvitation();
-      for (const [name, fault, count] of [["stop", STOPPED, 1], ["cut", CUT, 1], ["split", CUT, 6], ["three", STOPPED, 3]] as const) {
+      for (const [name, fault, count] of [["stop", STOPPED, 1], ["cut", CUT, 1], ["split", CUT, 6]] as const) {
         await shows(page, `[data-command="try-${name}"]:not([aria-disabled])`);
         await user.press(`try-${name}`);
         await shows(page, fault === CUT ? CUT : `[data-node]${fault}`, count);
@@ -1204,17 +1204,9 @@ const OTHER_PAGES: Record<string, Checks> = {
         await shows(page, `${CUT}, [data-node]${STOPPED}`, 0);
         if (name === "stop") await keys(page, " ").then(() => lab.faster(4));
       }
-      await shows(page, '[data-command="try-send"]');
-      await user.press("try-send");
-      await expect(page.locator("[data-invitation]")).toContainText("take the tour");
-      await user.press("show-all");
+      await expect(page.locator("[data-ending]")).toBeVisible({ timeout: 60_000 });
+      await user.press("door", '[data-door="lab"]');
       await shows(page, "[data-newcomer]", 0);
-    },
-    door: async ({ user, page }) => {
-      await page.addInitScript(() => location.protocol.startsWith("http") && localStorage.clear());
-      await loadAfresh(page, "./");
-      await user.press("door");
-      await shows(page, '[data-stop="one"]');
     },
   },
   "embedded page": {

@@ -64,7 +64,7 @@ test("running page downloads nothing for a click, the tour, the cards or a searc
   await page.route(/^http.*\.(wasm|js|txt|css)$/, (route) => route.abort());
   await lab.node("B").click();
   await expect(lab.node("B")).toHaveAttribute("data-state", "stopped");
-  await page.locator('[data-door="tour"]').click();
+  await page.locator('[data-place="tour"]').click();
   await expect(page.locator(".course-caption")).toBeVisible();
   await page.goto("./#gallery/double-vote");
   await lab.command("course-chapters").click();

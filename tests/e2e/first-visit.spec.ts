@@ -1,20 +1,19 @@
 // The first minute: what a newcomer sees, the script of the opening, and its invitations.
 import { loadAfresh, daily, editStorage, expect, findings, test, type Lab } from "./lab.ts";
 
-/** The most controls that a newcomer may see. */
-const CONTROLS_MAX = 12;
+const BELOW_HEADER = ".main, .transport";
 
 const invitation = (lab: Lab) => lab.page.locator("[data-invitation]");
 const app = (lab: Lab) => lab.page.locator(".app");
 
 /** The boxes that must stay in place during the opening. */
-const boundingBoxes = (lab: Lab) => Promise.all(["#stage", "[data-caption]", '[data-door="tour"]'].map((one) => lab.page.locator(one).boundingBox()));
+const boundingBoxes = (lab: Lab) => Promise.all(["#stage", "[data-caption]"].map((one) => lab.page.locator(one).boundingBox()));
 
 /** Every visible button, field, slider and link, except those on the stage and the lines of the story. */
-const controls = (lab: Lab) =>
-  lab.page.evaluate(() => {
-    const all = document.querySelectorAll("button, a[href], input, select, textarea, summary, [role=button], [role=slider], [contenteditable]");
-    return [...all]
+const controls = (lab: Lab, within = "body") =>
+  lab.page.locator(within).evaluateAll((parts) => {
+    const all = parts.flatMap((part) => [...part.querySelectorAll("button, a[href], input, select, textarea, summary, [role=button], [role=slider], [contenteditable]")]);
+    return all
       .filter((one) => {
         const { left, right, top, bottom, width, height } = one.getBoundingClientRect();
         const inViewport = width > 1 && height > 1 && right > 0 && bottom > 0 && left < innerWidth && top < innerHeight;
@@ -24,43 +23,41 @@ const controls = (lab: Lab) =>
   });
 
 for (const [width, height] of [[1280, 720], [390, 844]] as const)
-  test(`a newcomer sees at most ${CONTROLS_MAX} controls: ${width}x${height}`, daily(width === 1280), async ({ lab, page }) => {
+  test(`a newcomer sees a centred ring, two controls and one strong button: ${width}x${height}`, daily(width === 1280), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await page.goto("./");
     await expect(lab.nodes().first()).toBeVisible();
-    const first = await controls(lab);
-    // An empty page would pass the next check.
-    expect(first.length).toBeGreaterThan(4);
-    expect.soft(first.length, `at first: ${first.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
+    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Next", "Pause"]);
+    const discs = await page.locator("[data-disc]").evaluateAll((all) => all.map((disc) => disc.getBoundingClientRect()).map(({ x, width }) => x + width / 2));
+    expect(discs.reduce((sum, x) => sum + x) / 5, "the middle of the ring").toBeCloseTo(width / 2, 0);
     await expect(page.locator("[data-headline]")).toBeVisible();
     await expect(page.locator(".aside")).toHaveCount(0);
     const before = await boundingBoxes(lab);
     await lab.skipToInvitation();
     await page.screenshot({ path: `results/screens/first-${width}.png` });
-    const then = await controls(lab);
-    expect.soft(then.length, `when invited: ${then.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
+    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Back", "Stop A", "Play"]);
+    await expect(page.locator(".main .strong")).toHaveText("Stop A");
     expect(await boundingBoxes(lab)).toEqual(before);
     const [stage, invited] = [await page.locator("#stage").boundingBox(), await invitation(lab).boundingBox()];
     expect(invited!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
     await lab.command("try-stop").click();
     await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(1);
+    await expect(lab.timeline()).toBeVisible();
     expect(await boundingBoxes(lab)).toEqual(before);
     expect(await findings(lab)).toEqual([]);
   });
 
-test("the page shows every fault to a visitor who only watches, and then invites a command", async ({ lab, page }) => {
+test("the page shows every fault to a visitor who only watches, and ends with a way on", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
-  await expect(lab.command("speed").locator(":checked")).toHaveText("reading pace");
+  await expect(page.locator('[data-command="speed"] :checked')).toHaveText("reading pace");
   await expect(lab.command("try-stop")).toHaveCount(0);
   await lab.faster(3);
   await expect(page.locator('[data-node][data-role="leader"][data-state="running"]')).toHaveCount(2, { timeout: 60_000 });
-  await expect(lab.command("try-send")).toBeEnabled({ timeout: 60_000 });
-  await lab.command("try-send").click();
-  await expect(invitation(lab)).toContainText("take the tour");
-  await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
-  await lab.command("show-all").click();
-  await expect(page.locator("[data-submission]")).toContainText("committed: x = 6", { timeout: 30_000 });
+  await expect(page.locator("[data-ending]")).toContainText("This page stopped the leader, cut a link and split the network.", { timeout: 60_000 });
+  expect(await findings(lab)).toEqual([]);
+  await page.locator('[data-door="tour"]').click();
+  await expect(page.locator(".course")).toHaveAttribute("data-tour", "repair");
 });
 
 test("the right arrow goes through the opening sentence by sentence", async ({ lab, page }) => {
@@ -92,7 +89,7 @@ test("dots and Back go to other sentences, and one quick Next too many does noth
   await page.mouse.up({ clickCount: 2 });
   await expect(lab.command("try-stop")).toBeEnabled();
   await expect(page.locator("[data-clock]").first()).toHaveText(time!);
-  await lab.command("next-sentence").click();
+  await page.keyboard.press("ArrowRight");
   await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
 });
 
@@ -108,9 +105,8 @@ test("the lab at rest has few controls in sight", async ({ lab, page }) => {
 test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {
   await page.goto("./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
-  await lab.command("show-all").press("Enter");
+  await page.locator('[data-place="lab"]').press("Enter");
   await expect(app(lab)).not.toHaveAttribute("data-newcomer");
-  await expect(page.locator("#stage")).toBeFocused();
   await expect(lab.command("stop-leader")).toBeVisible();
   await loadAfresh(page, "./");
   await expect(lab.command("stop-leader")).toBeVisible();
@@ -157,7 +153,7 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await lab.faster(4);
   await expect(invitation(lab)).toContainText("Heal", { timeout: 30_000 });
   await expect(page.locator('[data-log="A"] .row-state')).toContainText(["n=", "x=5"]);
-  await lab.command("show-all").click();
+  await lab.leaveOpening();
   await expect(page.locator("[data-submission]")).toHaveCount(0);
 });
 

@@ -288,6 +288,13 @@ export class Lab {
     await expect(this.page.locator("[data-invitation]")).toBeVisible();
   }
 
+  /** Leaves the opening for the lab: by the header, or on a phone by the menu. */
+  async leaveOpening(): Promise<void> {
+    await expect(this.nodes().first()).toBeVisible();
+    const button = this.page.locator('[data-place="lab"]');
+    await ((await button.isVisible()) ? button.click() : this.choose("lab"));
+  }
+
   /** Presses the key for a higher speed. From the default speed of 1/50, two presses lead to 1/10 and five to 1. */
   async faster(presses: number): Promise<void> {
     for (let press = 0; press < presses; press++) await this.page.keyboard.press("+");

@@ -58,7 +58,7 @@ for (const [who, address] of [["on the first visit", "./?"], ["beside the logs",
     test(`legend opened ${who} shows all its symbols without scrolling: ${language}`, daily(language === "de" && who === "on the first visit"), async ({ lab, page }) => {
       await page.setViewportSize({ width: 1280, height: 720 });
       await page.goto(`${address}lang=${language}`);
-      if (who === "on the first visit") await lab.command("show-all").click();
+      if (who === "on the first visit") await lab.leaveOpening();
       await lab.command("legend").click();
       await expect(page.locator("[data-legend]")).toBeVisible();
       const faults = await page.evaluate(() => {

@@ -20,7 +20,7 @@ test("the opening goes on after the tour, the lab, another tab and a reload", as
     await expect(page, from).toHaveURL(/#opening$/);
   };
   for (const visit of ["first", "second"]) {
-    await page.locator('[data-door="tour"]').click();
+    await page.locator('[data-place="tour"]').click();
     await expect(page.locator(".course")).toBeVisible();
     await travel(page, "back");
     await isBack(`the ${visit} visit to the tour`);
@@ -29,7 +29,7 @@ test("the opening goes on after the tour, the lab, another tab and a reload", as
   await expect(opening(lab)).toHaveCount(0);
   await lab.command("opening").click();
   await isBack("the cards");
-  await lab.command("show-all").click();
+  await lab.leaveOpening();
   await expect(opening(lab)).toHaveCount(0);
   await travel(page, "back");
   await isBack("the lab");

@@ -82,10 +82,12 @@ for (const [width, height] of [
       const on = `${width}x${height}, ${language} @chromium`;
       const options = daily(width === 390 && language === "de");
 
-      test(`every choice on the welcome screen has room for its name: ${on}`, options, async ({ page }) => {
+      test(`every choice at the end of the opening has room for its name: ${on}`, options, async ({ lab, page }) => {
         await page.goto("./");
-        await expect(page.locator("[data-welcome]")).toBeVisible();
-        const wide = await page.locator("[data-welcome] button").evaluateAll((names) =>
+        await expect(lab.nodes().first()).toBeVisible();
+        await lab.faster(5);
+        await expect(page.locator("[data-ending]")).toBeVisible({ timeout: 60_000 });
+        const wide = await page.locator("[data-ending] button").evaluateAll((names) =>
           names.flatMap((name) => {
             const room = name.clientWidth - 2;
             const range = document.createRange();

@@ -71,7 +71,7 @@ export const address = (name: string, hash: string, selector: string): Place => 
   async leave() {},
 });
 
-/** The opening, at its beginning and with an invitation. Only a first visit has it. */
+/** The opening, at its beginning, with an invitation, and at its end. Only a first visit has it. */
 export const opening = (language: string): Place[] => [
   {
     name: "opening",
@@ -88,7 +88,18 @@ export const opening = (language: string): Place[] => [
     async go(lab) {
       await lab.skipToInvitation();
     },
-    leave: (lab) => lab.command("show-all").click(),
+    async leave() {},
+  },
+  {
+    name: "opening, the ending",
+    showsNetwork: true,
+    async go(lab) {
+      await lab.command("play").click();
+      await lab.faster(5);
+      await expect(lab.page.locator("[data-ending]")).toBeVisible({ timeout: 60_000 });
+      await lab.pause();
+    },
+    leave: (lab) => lab.leaveOpening(),
   },
 ];
 

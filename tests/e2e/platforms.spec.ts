@@ -71,7 +71,7 @@ test.describe("Moodle", () => {
       await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
       const origin = await moodle();
       const inner = await openFrame(page, origin, address, "resourceobject");
-      await inner.locator('[data-door="tour"]').click();
+      await inner.locator('[data-place="tour"]').click();
       await expect(inner.locator(".course")).toBeVisible();
       await Promise.all([page.waitForEvent("framenavigated"), page.frames()[1]!.evaluate(() => location.reload())]);
       await inner.locator('[data-command="share"]').click();
@@ -107,7 +107,7 @@ test.describe("Canvas", () => {
 
   test("single file is the whole page", async ({ page }) => {
     const inner = await openInCanvas(page, FILES["single file"]);
-    await inner.locator('[data-door="tour"]').click();
+    await inner.locator('[data-place="tour"]').click();
     await expect(inner.locator(".course")).toBeVisible();
   });
 

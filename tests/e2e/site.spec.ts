@@ -77,10 +77,10 @@ for (const form of ["directory", "single file"] as const)
 
     test("the opening has its fonts, and leads into the tour", async ({ page }) => {
       await page.goto(addresses[form]);
-      await expect(page.locator("[data-welcome]")).toBeVisible();
+      await expect(page.locator(".opening-foot")).toBeVisible();
       const fonts = () => page.evaluate(() => [...document.fonts].filter(({ status }) => status === "loaded").map(({ family }) => family.replaceAll('"', "")));
       await expect.poll(fonts).toEqual(expect.arrayContaining(["Inter", "JetBrains Mono"]));
-      await page.locator('[data-door="tour"]').click();
+      await page.locator('[data-place="tour"]').click();
       await expect(page.locator(".course")).toHaveAttribute("data-tour", "agree");
       await expect.poll(() => page.evaluate(() => location.href)).toContain(`${addresses[form]}#tour`);
     });

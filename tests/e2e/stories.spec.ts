@@ -67,7 +67,7 @@ for (const [number, { width, height, language }] of CASES.entries())
     await lab.skipToInvitation();
     await lab.command("play").click();
     const [found, pressed, said] = [new Set<string>(), [] as string[], [] as string[]];
-    for (let stood = Infinity; said.length < 90 && pressed.at(-1) !== "try-send"; ) {
+    for (let stood = Infinity; said.length < 90 && (await page.locator("[data-ending]").count()) === 0; ) {
       if ((await page.locator(INVITED).count()) > 0) {
         pressed.push((await page.locator(INVITED).getAttribute("data-command"))!);
         await page.locator(INVITED).click();
@@ -87,8 +87,8 @@ for (const [number, { width, height, language }] of CASES.entries())
       await page.screenshot({ path: `results/screens/story-${width}-${String(said.length).padStart(2, "0")}.png` });
     }
     expect([...found]).toEqual([]);
-    expect(pressed).toEqual([..."stop cut split three".split(" ").flatMap((name) => [`try-${name}`, "try-undo"]), "try-send"]);
-    if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*second client sends x=3.*x=8 is committed.*two leaders.*nobody was promised.*Too few.*Writes resumed/);
+    expect(pressed).toEqual(["stop", "cut", "split"].flatMap((name) => [`try-${name}`, "try-undo"]));
+    if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*second client sends x=3.*x=8 is committed.*two leaders.*nobody was promised.*You stopped the leader/);
   });
 
 test("a leader that will not go is told, and one button cures it", async ({ lab, page }) => {

@@ -19,25 +19,25 @@ async function at(lab: Lab, hash: string): Promise<void> {
 
 test("the first visit offers the tour beside a running cluster, until the visitor asks for all controls", async ({ lab, page }) => {
   await page.goto("./");
-  await expect(page.locator("[data-welcome]")).toBeVisible();
+  await expect(page.locator(".opening-foot")).toBeVisible();
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
   expect(await findings(lab)).toEqual([]);
-  await page.locator('[data-door="tour"]').click();
+  await page.locator('[data-place="tour"]').click();
   await expect(course(lab)).toHaveAttribute("data-tour", "agree");
   await loadAfresh(page, "./");
-  await lab.command("show-all").click();
+  await lab.leaveOpening();
   await loadAfresh(page, "./");
   await expect(lab.nodes()).toHaveCount(5);
-  await expect(page.locator("[data-welcome]")).toHaveCount(0);
+  await expect(page.locator(".opening-foot")).toHaveCount(0);
 });
 
-test("on a phone, a newcomer can take the tour or show all controls", async ({ lab, page }) => {
+test("on a phone, the menu leads a newcomer to the lab", async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("./");
-  await expect(page.locator('[data-door="tour"]')).toBeVisible();
+  await expect(page.locator(".opening-foot")).toBeVisible();
   expect(await findings(lab)).toEqual([]);
-  await lab.command("show-all").click();
-  await expect(page.locator("[data-welcome]")).toHaveCount(0);
+  await lab.leaveOpening();
+  await expect(page.locator(".opening-foot")).toHaveCount(0);
   await expect(lab.command("sheet-feed")).toBeVisible();
 });
 

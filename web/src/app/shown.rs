@@ -186,6 +186,9 @@ impl App {
         if let Some(announcement) = of_panel.or_else(|| self.visit.lab.announcement()) {
             shown.narration = announcement;
         }
+        if let Some(ending) = &shown.invitations.ending {
+            shown.narration = format!("{} {}", ending.did, ending.cost);
+        }
         let has_new_rule = self.visit.layout.shows(Panel::Rules)
             && self.panels.rules.follow(&self.visit.lab, shown.caption.event);
         let changed = has_new_rule || shown != self.shown;

@@ -61,6 +61,7 @@ impl App {
             && !self.visit.layout.compact
             && self.visit.layout.tab == Panel::Spacetime;
         let flag = |on: bool| if on { "true" } else { "false" };
+        let is_before_fault = page.newcomer && opening::is_before_first_fault(&self.shown.invitations);
         let oncommand = page.on(Request::Command);
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
@@ -79,12 +80,12 @@ impl App {
                  data-size={self.visit.lab.cluster().nodes().to_string()} data-has={self.contents()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
-                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
+                 data-newcomer={self.is_newcomer().then_some("true")} data-before-fault={is_before_fault.then_some("")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
                 if !self.visit.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.visit.layout.compact} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
                         section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
-                        hides_share={page.newcomer && opening::is_before_first_fault(&self.shown.invitations)} onsection={page.on(Request::OpenSection)}
+                        hides_share={is_before_fault} onsection={page.on(Request::OpenSection)}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
@@ -93,7 +94,7 @@ impl App {
                     if self.is_editing() && !self.has_panel() { { logs::editor(page.lab, &link.callback(Msg::Given)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
-                        { opening::footer(page, &self.shown.caption, &self.shown.invitations, &page.on(|()| Request::OpenSection(Section::Tour))) }
+                        { opening::footer(page, &self.shown.caption, &self.shown.invitations) }
                     } else if self.visit.layout.slides {} else if self.visit.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
                 </main>
                 if self.has_button_row() {

@@ -4,6 +4,10 @@ use crate::command::Command;
 use crate::lab::Lab;
 use crate::modes::opening::invitations::{Invitation, Invitations};
 use crate::modes::opening::script::Step;
+use raft_sim::Micros;
+
+/// The ending takes the place of the caption, so it waits this long after the latest news: five seconds on the screen.
+const NEWS_STANDS: Micros = Micros::from_millis(100);
 
 impl Lab {
     /// Leaves a lesson, and shows the opening.
@@ -34,7 +38,16 @@ impl Lab {
     }
 
     pub fn invitations(&self) -> Invitations {
-        self.modes.opening.invitations(self.history())
+        let mut invitations = self.modes.opening.invitations(self.history());
+        invitations.ending.take_if(|_| {
+            let caption = self.caption();
+            let news = caption
+                .event
+                .and_then(|event| self.cluster().journal().get(event));
+            !caption.is_routine && news.is_some_and(|news| self.now().since(news.at) < NEWS_STANDS)
+        });
+        invitations.sign.take_if(|_| invitations.ending.is_some());
+        invitations
     }
 
     /// Returns `true` if *Next* would accept an invitation. In the past, the run already has an answer.

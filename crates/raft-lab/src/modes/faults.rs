@@ -119,7 +119,7 @@ impl Patience {
     pub(super) const VISITOR: Self = Self {
         fault: Micros::from_millis(500),
         writes: 2,
-        recovery: Micros::from_millis(250),
+        recovery: Micros::from_millis(200),
     };
     /// Until the page acts.
     pub(super) const PAGE: Self = Self {
@@ -177,10 +177,13 @@ pub(super) fn has_cut_leader(done: &Stamped, run: &Run) -> bool {
     let (Action::CutBoth { a, b } | Action::Cut { from: a, to: b }) = done.action else {
         return false;
     };
-    let at = done.stamp.at;
-    let mut reigns = run.timeline().reigns.iter().rev();
-    reigns
-        .any(|reign| [a, b].contains(&reign.leader) && reign.from <= at && reign.to.is_none_or(|to| at <= to))
+    has_led(a, done, run) || has_led(b, done, run)
+}
+
+/// Returns `true` if this node was leader at the time of an action.
+pub(super) fn has_led(node: NodeId, done: &Stamped, run: &Run) -> bool {
+    let (at, mut reigns) = (done.stamp.at, run.timeline().reigns.iter().rev());
+    reigns.any(|reign| reign.leader == node && reign.from <= at && reign.to.is_none_or(|to| at <= to))
 }
 
 /// Returns `true` if all members follow a leader that they can hear, whatever else is cut.

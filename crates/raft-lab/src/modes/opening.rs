@@ -1,5 +1,6 @@
 //! The opening at the bare address: a script that acts and narrates, and invitations to act.
 
+pub mod ending;
 pub mod invitations;
 pub mod script;
 mod signs;
@@ -11,6 +12,7 @@ use crate::EVENTS_PER_FRAME_MAX;
 use crate::conditions::default_run;
 use crate::history::History;
 use crate::history::branches::switch::Acted;
+use crate::modes::focus::Focus;
 use crate::modes::opening::invitations::Invitations;
 use crate::modes::opening::script::OpeningScript;
 use crate::modes::opening::signs::Signs;
@@ -21,7 +23,8 @@ use crate::playback::Frame;
 use crate::playback::back::previous_caption;
 use crate::playback::pace::{Forecast, Script};
 use crate::story::caption::Caption;
-use raft_sim::{Instant, Observed};
+use raft_lessons::Sign;
+use raft_sim::{Cluster, Instant, Observed};
 
 /// *Next* looks this many times for another caption. By then, an invitation is due.
 const FORECASTS_MAX: usize = 4;
@@ -166,6 +169,20 @@ impl Mode for Opening {
         self.script.page.keeps_rules = parts.history.keeps_rules;
         play_paced(parts, &mut self.script, frame, None);
         self.follow_signs(parts, frame.wall_micros);
+    }
+
+    /// The ring has the whole stage until there is an entry to show.
+    fn focus(&self, cluster: &Cluster) -> Focus {
+        let has_entry = |node| {
+            cluster
+                .node(node)
+                .is_some_and(|node| node.status.last.index.0 > 0)
+        };
+        let mut focus = Focus::default();
+        if self.is_newcomer() && !cluster.node_ids().any(has_entry) {
+            focus.hidden.push(Sign::Logs);
+        }
+        focus
     }
 
     fn place(&self) -> Option<Place> {

@@ -23,8 +23,27 @@ pub const TAP: Text = Text::new(
     "Tap a node to stop it, or a link to cut it.",
     "Tippe auf einen Knoten oder eine Verbindung.",
 );
-pub const TAKE_TOUR: Text = Text::new("Take the tour", "Zur Tour");
-pub const SHOW_ALL: Text = Text::new("Show all controls", "Alles zeigen");
+pub const TO_TOUR: [Text; 2] = [
+    Text::new("Why is it safe?", "Warum ist das sicher?"),
+    Text::new(
+        "The tour goes on: repairing a log.",
+        "Die Tour zeigt die Reparatur eines Logs.",
+    ),
+];
+pub const TO_CARDS: [Text; 2] = [
+    Text::new("Break a rule", "Eine Regel brechen"),
+    Text::new(
+        "See what Raft loses without it.",
+        "Sieh, was Raft ohne sie verliert.",
+    ),
+];
+pub const TO_LAB: [Text; 2] = [
+    Text::new("Open the lab", "Ins Labor"),
+    Text::new(
+        "Do anything to this cluster.",
+        "Mach mit diesem Cluster, was du willst.",
+    ),
+];
 pub const TO_OPENING: Text = Text::new("Show the opening", "Zeigt die Einführung");
 pub const BACK: Text = Text::new("Back", "Zurück");
 pub const NEXT: Text = Text::new("Next", "Weiter");
@@ -42,12 +61,9 @@ pub fn button(invitation: Invitation, action: Option<&Action>) -> String {
             say!("Stop {node}", "{node} stoppen")
         }
         (_, Some(Action::CutBoth { a, b })) => raft_lab::story::caption::texts::cut(*a, *b),
-        (_, Some(Action::Submit { command, .. })) => say!("Send {command}", "{command} senden"),
         (Invitation::StopLeader, _) => say!("Stop", "Stoppen"),
         (Invitation::CutLink, _) => say!("Cut", "Trennen"),
         (Invitation::SplitNetwork, _) => say!("Split", "Netz trennen"),
-        (Invitation::StopThree, _) => say!("Stop three", "Drei stoppen"),
-        (Invitation::SendCommand, _) => say!("Send", "Senden"),
     }
 }
 

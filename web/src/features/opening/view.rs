@@ -5,17 +5,22 @@ use crate::features::opening::texts;
 use crate::features::page::Page;
 use crate::features::remedy::{focus_stage, remedy};
 use crate::features::request::Request;
+use crate::i18n::Text;
 use raft_lab::command::Command;
 use raft_lab::modes::faults::Undo;
+use raft_lab::modes::opening::ending::Ending;
 use raft_lab::modes::opening::invitations::{Invitation, Invitations};
 use raft_lab::modes::opening::script::Step;
+use raft_lab::modes::place::{self, Place};
+use raft_lab::modes::presentation::Section;
 use raft_lab::story::caption::Caption;
 use raft_sim::Action;
 use yew::prelude::*;
 
-/// The sentences that first name the logs and the client.
-const LOGS_SENTENCE: usize = 4;
+/// The sentence that first names the client.
 const CLIENT_SENTENCE: usize = 6;
+/// The chapter of the tour that goes on where the opening ends.
+const NEXT_CHAPTER: &str = "repair";
 
 pub fn is_before_first_fault(invitations: &Invitations) -> bool {
     invitations.sentence.is_some()
@@ -29,16 +34,12 @@ pub fn head(page: &Page, invitations: &Invitations, notices: Html) -> Html {
     } else {
         texts::CLICK
     };
-    let is_before = |sentence| {
-        invitations
-            .sentence
-            .is_some_and(|number| number < sentence)
-            .then_some("")
-    };
+    let is_before_client = invitations
+        .sentence
+        .is_some_and(|number| number < CLIENT_SENTENCE);
     let has_headline = invitations.sentence.is_some();
     html! {
-        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")}
-             data-before-logs={is_before(LOGS_SENTENCE)} data-before-client={is_before(CLIENT_SENTENCE)}>
+        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")} data-before-client={is_before_client.then_some("")}>
             <div class="opening-title">
                 <h2 class={(!has_headline).then_some("unseen")} data-headline="">{ texts::HEADLINE.now() }</h2>
                 if let Some(sign) = invitations.sign {
@@ -52,28 +53,23 @@ pub fn head(page: &Page, invitations: &Invitations, notices: Html) -> Html {
     }
 }
 
-/// Renders the caption, the invitations, and the ways out of the opening.
-pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations, ontour: &Callback<()>) -> Html {
+/// Renders the caption with its buttons, or the ending. One button at a time is strong.
+pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html {
+    if let Some(ending) = &invitations.ending {
+        return ending_view(page, ending);
+    }
     let (is_invited, asks_undo) = (invitations.is_asking(), invitations.asked_undo().is_some());
     let is_waiting = page.lab.playback().waits_for_reader() && !page.lab.playing();
     let is_repeated =
         |actions: &Vec<Action>| (invitations.button.as_ref()).is_some_and(|(_, same)| same == actions);
-    // Whoever clicks quickly through the sentences has not read the invitation.
-    let send = page.send.clone();
-    let onnext = move |event: MouseEvent| {
-        if !is_invited || event.detail() < 2 {
-            send.emit(Request::Command(Command::Step));
-        }
-    };
     html! {
         <div class="opening-foot">
             <div class="caption" data-caption="">
                 <p class="caption-says">{ &caption.says }</p>
                 <p class="caption-why">{ &caption.why }{ remedy(page, caption.remedy.as_ref().filter(|remedy| !is_repeated(&remedy.actions))) }</p>
             </div>
-            // Back and Next keep their places, whatever stands between them.
-            <div class="opening-steps">
-                <button type="button" class="button" data-command="previous-sentence"
+            <div class="opening-steps" data-numbered={invitations.sentence.map(|number| number.to_string())}>
+                <button type="button" class="button quiet-button" data-command="previous-sentence"
                         onclick={page.on(|_: MouseEvent| Request::Command(Command::StepBack))}>{ texts::BACK.now() }</button>
                 if let Some(number) = invitations.sentence {
                     { dots(page, number) }
@@ -84,14 +80,49 @@ pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations, ontour:
                         { for invitations.undo.iter().map(|undo| undo_button(page, undo, asks_undo)) }
                     </div>
                 }
-                <button type="button" class={classes!("button", (is_waiting && !is_invited).then_some("strong"))} data-command="next-sentence"
-                        onclick={onnext}>{ texts::NEXT.now() }</button>
+                if !is_invited {
+                    <button type="button" class={classes!("button", (is_waiting || invitations.sentence.is_some()).then_some("strong"))} data-command="next-sentence"
+                            onclick={page.on(|_: MouseEvent| Request::Command(Command::Step))}>{ texts::NEXT.now() }</button>
+                }
             </div>
-            <div class="opening-exits" data-welcome="" onclick={|_| focus_stage()}>
-                <button type="button" class={classes!("button", (!is_waiting && (invitations.sentence.is_some() || invitations.says.is_some() && !is_invited)).then_some("strong"))} data-door="tour"
-                        onclick={ontour.reform(|_: MouseEvent| ())}>{ texts::TAKE_TOUR.now() }</button>
-                <button type="button" class="button tool" data-command="show-all"
-                        onclick={page.on(|_: MouseEvent| Request::ShowAll)}>{ texts::SHOW_ALL.now() }</button>
+        </div>
+    }
+}
+
+/// Ignores the second click of a double click: whoever clicks quickly on *Next* has not read what has taken its place.
+fn on_first_click(page: &Page, request: impl Fn() -> Request + 'static) -> Callback<MouseEvent> {
+    let send = page.send.clone();
+    Callback::from(move |event: MouseEvent| {
+        if event.detail() < 2 {
+            send.emit(request());
+        }
+    })
+}
+
+fn ending_view(page: &Page, ending: &Ending) -> Html {
+    let door = |name: &'static str, [label, help]: [Text; 2], request: fn() -> Request| {
+        html! {
+            <button type="button" class={classes!("button", (name == "tour").then_some("strong"))} data-door={name} onclick={on_first_click(page, request)}>
+                <b>{ label.now() }</b>{ " " }<span>{ help.now() }</span>
+            </button>
+        }
+    };
+    let tour = || {
+        Request::go_to(Place::Chapter(place::Step {
+            lesson: NEXT_CHAPTER.to_owned(),
+            stop: None,
+        }))
+    };
+    html! {
+        <div class="opening-foot" data-ending="">
+            <div class="caption" data-caption="">
+                <p class="caption-says">{ &ending.did }</p>
+                <p class="caption-why">{ &ending.cost }</p>
+            </div>
+            <div class="opening-exits">
+                { door("tour", texts::TO_TOUR, tour) }
+                { door("gallery", texts::TO_CARDS, || Request::go_to(Section::Gallery)) }
+                { door("lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
             </div>
         </div>
     }
@@ -111,13 +142,11 @@ fn button(page: &Page, invitation: Invitation, actions: &[Action], is_asked: boo
         Invitation::StopLeader => "try-stop",
         Invitation::CutLink => "try-cut",
         Invitation::SplitNetwork => "try-split",
-        Invitation::StopThree => "try-three",
-        Invitation::SendCommand => "try-send",
     };
     let (label, actions) = (texts::button(invitation, actions.first()), actions.to_vec());
     let disabled = actions.is_empty().then_some("true");
     let onclick = disabled.is_none().then(|| {
-        page.on(move |_: MouseEvent| match invitation {
+        on_first_click(page, move || match invitation {
             Invitation::SplitNetwork => Request::Command(Command::SplitNetwork),
             _ => Request::Act(actions.clone()),
         })
@@ -127,7 +156,7 @@ fn button(page: &Page, invitation: Invitation, actions: &[Action], is_asked: boo
 
 fn undo_button(page: &Page, undo: &Undo, is_asked: bool) -> Html {
     let actions = undo.actions();
-    let onclick = page.on(move |_: MouseEvent| {
+    let onclick = on_first_click(page, move || {
         focus_stage();
         Request::Act(actions.clone())
     });

@@ -9,7 +9,7 @@ use crate::ui::geometry::{Line, Point};
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
-use raft_lab::modes::opening::invitations::Invitation;
+use raft_lab::modes::opening::invitations::next_write;
 use raft_lab::modes::proof::Proof;
 use raft_lab::{Lab, Selection};
 use raft_sim::{Action, NodeId, Running, node_name};
@@ -214,7 +214,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         }
         // For first-time visitors, a click on the client sends a command.
         Target::Selection(Selection::Client) if newcomer => {
-            return Request::Act(Invitation::SendCommand.actions(lab.run())).into();
+            return Request::Act(vec![next_write(lab.run())]).into();
         }
         Target::Selection(selection) => return Request::Inspect(selection).into(),
         Target::Link(a, b) => lab.toggle_link(a, b),

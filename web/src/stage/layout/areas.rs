@@ -50,13 +50,15 @@ impl Areas {
     pub fn without_board(self, size: Size) -> Self {
         let Self { network, board, .. } = self;
         let margin = (size.width - network.width()) / 2.0;
-        let bottom = if margin > 0.0 {
-            network.bottom
+        // In all the height of a phone, the ring would become an oval.
+        let spare = (board.bottom - network.top - size.width * 1.05).max(0.0) / 2.0;
+        let (top, bottom) = if margin > 0.0 {
+            (network.top, network.bottom)
         } else {
-            board.bottom
+            (network.top + spare, board.bottom - spare)
         };
         Self {
-            network: Rect::new(margin, network.top, size.width - margin, bottom),
+            network: Rect::new(margin, top, size.width - margin, bottom),
             ..self
         }
     }

@@ -5,6 +5,7 @@
 use crate::conditions::past_actions;
 use crate::i18n::Text;
 use crate::modes::faults::{Fault, Patience, Undo, has_cut_leader, is_unharmed};
+use crate::modes::opening::ending::Ending;
 use crate::modes::opening::script::{OpeningScript, Step, example};
 use crate::modes::opening::texts;
 use crate::topology::islands::islands;
@@ -17,58 +18,40 @@ pub enum Invitation {
     StopLeader,
     CutLink,
     SplitNetwork,
-    StopThree,
-    SendCommand,
 }
 
 impl Invitation {
-    pub const ALL: [Self; 5] = [
-        Self::StopLeader,
-        Self::CutLink,
-        Self::SplitNetwork,
-        Self::StopThree,
-        Self::SendCommand,
-    ];
+    pub const ALL: [Self; 3] = [Self::StopLeader, Self::CutLink, Self::SplitNetwork];
 
-    pub(super) fn fault(self) -> Option<Fault> {
-        Fault::ALL.get(self as usize).copied()
+    pub(super) const fn fault(self) -> Fault {
+        Fault::ALL[self as usize]
     }
 
     /// Returns what the invitation's button does. A fault needs a leader.
     pub fn actions(self, run: &Run) -> Vec<Action> {
-        match self.fault() {
-            Some(fault) => fault.actions(run.cluster()),
-            None => vec![example(run, Recipient::Leader.node(run.cluster()))],
-        }
+        self.fault().actions(run.cluster())
     }
 
     /// Returns the position of the first invitation that has not been taken up, with its button, on the stage or by
     /// the page.
-    pub(super) fn progress(script: &OpeningScript, run: &Run) -> usize {
-        let (mut done, mut stopped) = ([false; Self::ALL.len()], 0);
+    pub(super) fn progress(run: &Run) -> usize {
+        let mut done = [false; Self::ALL.len()];
         for past in past_actions(run) {
             let accepted = match past.action {
-                Action::Stop { .. } => {
-                    stopped += 1;
-                    if stopped < 3 {
-                        Self::StopLeader
-                    } else {
-                        Self::StopThree
-                    }
-                }
-                Action::Restart { .. } => {
-                    stopped -= 1;
-                    continue;
-                }
+                Action::Stop { .. } => Self::StopLeader,
                 _ if has_cut_leader(past, run) => Self::CutLink,
                 Action::Partition { .. } => Self::SplitNetwork,
-                Action::Submit { .. } if !script.page.contain(past) => Self::SendCommand,
                 _ => continue,
             };
             done[accepted as usize] = true;
         }
         done.iter().take_while(|done| **done).count()
     }
+}
+
+/// Returns what a click on the client does: it writes the next value of `x`.
+pub fn next_write(run: &Run) -> Action {
+    example(run, Recipient::Leader.node(run.cluster()))
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -79,6 +62,8 @@ pub struct Invitations {
     /// The invitation whose button is shown, and what it does. It does nothing while its story is being told.
     pub button: Option<(Invitation, Vec<Action>)>,
     pub undo: Option<Undo>,
+    /// Once every invitation has been taken up, and all faults are over.
+    pub ending: Option<Ending>,
     /// The explanation of a sign in the picture.
     pub sign: Option<Text>,
 }
@@ -90,9 +75,8 @@ impl Invitations {
         (!actions.is_empty()).then_some(*invitation)
     }
 
-    /// Returns `true` if the visitor is asked for one thing. After the last invitation, they have a choice.
-    pub fn is_asking(&self) -> bool {
-        self.says.is_some_and(|says| says != texts::WHAT_NEXT)
+    pub const fn is_asking(&self) -> bool {
+        self.says.is_some()
     }
 
     /// Returns the end of the present faults, if the visitor is asked for it.
@@ -107,29 +91,26 @@ impl Invitations {
                 ..Self::default()
             };
         }
-        let (progress, undo) = (Invitation::progress(script, run), Undo::of(run));
+        let (progress, undo) = (Invitation::progress(run), Undo::of(run));
         let is_due = Patience::VISITOR.is_over(run);
         // A cut between followers has no story to wait for.
         let fault = undo.as_ref().filter(|_| !is_unharmed(run.cluster()));
-        let (says, invitation, is_open) = match (Invitation::ALL.get(progress), fault) {
-            (Some(next), None) if is_due => (Some(texts::invitation(*next)), *next, true),
-            (next, _) => {
-                let is_split = !islands(run).is_empty();
-                let says = match &undo {
-                    Some(undo) => is_due.then(|| texts::undo(undo, is_split)),
-                    None => next.is_none().then_some(texts::WHAT_NEXT),
-                };
-                (says, Invitation::ALL[progress.saturating_sub(1)], next.is_none())
-            }
+        let next = Invitation::ALL
+            .get(progress)
+            .filter(|_| is_due && fault.is_none());
+        let asked_undo = || {
+            undo.as_ref()
+                .map(|undo| texts::undo(undo, !islands(run).is_empty()))
         };
-        let actions = if is_open {
-            invitation.actions(run)
-        } else {
-            Vec::new()
-        };
+        let last = Invitation::ALL[progress.saturating_sub(1)];
+        let has_ended = progress == Invitation::ALL.len() && is_due && undo.is_none();
         Self {
-            says,
-            button: Some((invitation, actions)),
+            says: next
+                .map(|next| texts::invitation(*next))
+                .or_else(asked_undo)
+                .filter(|_| is_due),
+            button: Some(next.map_or((last, Vec::new()), |next| (*next, next.actions(run)))),
+            ending: has_ended.then(|| Ending::of(script, run)).flatten(),
             undo,
             ..Self::default()
         }

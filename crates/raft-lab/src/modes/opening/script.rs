@@ -1,4 +1,4 @@
-//! The script of the opening: an election, a write, a client that keeps writing, and a fault of each kind.
+//! The script of the opening: an election, a write, a client that keeps writing, and three faults.
 //!
 //! What the script does and says follows from the state of the run, so it does not matter how time advances.
 
@@ -42,8 +42,6 @@ pub enum Step {
     Restarted(NodeId),
     /// Too few nodes run for an election.
     TooFew,
-    /// The same, but the page has stopped them.
-    StoppedThree,
 }
 
 impl Step {
@@ -116,7 +114,7 @@ impl OpeningScript {
         if let Some(undo) = Undo::of(run) {
             return Patience::PAGE.is_over(run).then(|| undo.actions());
         }
-        let next = Invitation::ALL.get(Invitation::progress(self, run))?.fault()?;
+        let next = Invitation::ALL.get(Invitation::progress(run))?.fault();
         let is_due = match next {
             Fault::StopLeader => now >= last.stamp.at.plus(FAILURE_AFTER),
             _ => Patience::PAGE.is_over(run) && !has_write_in_flight(cluster),
@@ -133,11 +131,7 @@ impl OpeningScript {
         let is_untouched = past.iter().all(|done| self.page.contain(done));
         if cluster.node_ids().filter(is_stopped).count() >= 3 {
             let is_after_stop = matches!(past.last()?.action, Action::Stop { .. });
-            return is_after_stop.then_some(if is_untouched {
-                Step::StoppedThree
-            } else {
-                Step::TooFew
-            });
+            return is_after_stop.then_some(Step::TooFew);
         }
         if !is_untouched || past.iter().any(|done| is_cut(&done.action)) {
             return None;

@@ -154,16 +154,6 @@ pub(super) fn step(step: Step) -> (String, String) {
                 ),
             )
         }
-        Step::StoppedThree => (
-            say!(
-                "This page has stopped three nodes.",
-                "Diese Seite hat drei Knoten gestoppt."
-            ),
-            say!(
-                "Two are no majority, so there is no leader. The client waits.",
-                "Zwei sind keine Mehrheit, also gibt es keinen Leader. Der Client wartet."
-            ),
-        ),
         Step::TooFew => (
             say!("Too few nodes are running.", "Es laufen zu wenige Knoten."),
             say!(
@@ -240,18 +230,8 @@ pub(super) const fn invitation(invitation: Invitation) -> Text {
             "Trenne eine Verbindung. Wer merkt es?",
         ),
         Invitation::SplitNetwork => Text::new("Split the network. Who leads?", "Trenne das Netz. Wer führt?"),
-        Invitation::StopThree => Text::new("Stop three. What can two do?", "Stoppe drei. Was können zwei?"),
-        Invitation::SendCommand => Text::new(
-            "Send a command, and follow it.",
-            "Sende einen Befehl und verfolge ihn.",
-        ),
     }
 }
-
-pub(super) const WHAT_NEXT: Text = Text::new(
-    "Send another, or take the tour.",
-    "Sende noch einen, oder starte die Tour.",
-);
 
 pub(crate) const RUN_KEPT: Text = Text::new(
     "This is the opening. Your run is kept.",

@@ -96,9 +96,6 @@ fn visitor_who_only_watches_can_read_each_sentence_while_its_messages_move() {
         "two leaders",
         "This page has healed",
         "has repaired",
-        "This page has stopped three",
-        "This page has restarted",
-        "Writes resumed",
         "keeps writing",
     ] {
         assert!(later.any(|one| one.caption.says.contains(words)), "{words}");

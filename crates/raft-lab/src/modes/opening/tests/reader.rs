@@ -56,7 +56,7 @@ fn sentence_waits_after_back_or_next_until_play_or_an_action() {
 fn next_alone_leads_through_all_invitations_and_back_shows_each_sentence_again() {
     let mut lab = first_visit(Speed::AUTO);
     let mut read = vec![text(&lab)];
-    while !lab.caption().says.contains("x=6 is committed") {
+    while invitations(&lab).ending.is_none() {
         let before = (text(&lab), invitations(&lab).says);
         lab.next_sentence();
         assert_ne!((text(&lab), invitations(&lab).says), before, "Next seems dead");
@@ -71,7 +71,6 @@ fn next_alone_leads_through_all_invitations_and_back_shows_each_sentence_again()
         "You cut the link",
         "You split",
         "nobody was promised",
-        "Too few nodes",
     ] {
         assert!(read.iter().any(|text| text.contains(words)), "{words}: {read:#?}");
     }

@@ -1,6 +1,7 @@
 //! Tests of the opening: its election, its writes and its invitations.
 
 use super::*;
+use crate::modes::opening::invitations::next_write;
 use crate::modes::opening::script::{Step, WRITE_INDEX};
 use crate::story::caption::Caption;
 use crate::story::feed::Feed;
@@ -50,7 +51,7 @@ fn run_is_the_same_however_time_advances() {
         lab.recording()
     };
     let watched = recording(Speed::AUTO, frame);
-    assert_eq!(watched.actions.len(), 25);
+    assert_eq!(watched.actions.len(), 19);
     assert_eq!(watched, recording(Speed::at_stop(Speed::LAST_STOP), frame));
     assert_eq!(watched, recording(Speed::default(), |lab| lab.frame(16_000)));
     assert_eq!(watched, recording(Speed::AUTO, Lab::step));
@@ -72,7 +73,7 @@ fn first_election_after_the_invited_stop_finds_a_leader() {
 #[test]
 fn each_invitation_waits_for_the_end_of_the_last_story() {
     let mut lab = first_visit(Speed::AUTO);
-    let ends = ["Writes resumed", "is refused", "two leaders", "Too few nodes"];
+    let ends = ["Writes resumed", "is refused", "two leaders"];
     for (invitation, end) in Invitation::ALL.into_iter().zip(ends) {
         play_until(&mut lab, |lab| open_invitation(lab).is_some());
         assert_eq!(open_invitation(&lab), Some(invitation));
@@ -86,12 +87,101 @@ fn each_invitation_waits_for_the_end_of_the_last_story() {
         play_until(&mut lab, |lab| invitations(lab).says.is_some());
         lab.act_all(invitations(&lab).undo.unwrap().actions());
     }
-    play_until(&mut lab, |lab| {
-        open_invitation(lab) == Some(Invitation::SendCommand)
-    });
-    accept(Invitation::SendCommand, &mut lab);
+    play_until(&mut lab, |lab| invitations(lab).ending.is_some());
+    lab.act(next_write(lab.run()));
     play_until(&mut lab, |lab| lab.caption().says == "x=6 is committed.");
-    assert!(lab.cluster().is_writing());
+    assert!(lab.cluster().is_writing() && invitations(&lab).ending.is_none());
+}
+
+/// Accepts the first invitations, each after a second, and then only watches. Returns the captions, and the seconds.
+fn visit_to_the_ending(lab: &mut Lab, mut accepted: usize) -> (Vec<String>, u32) {
+    let mut said = Vec::new();
+    for frames in 0..4_000 {
+        if invitations(lab).ending.is_some() {
+            return (said, frames / 10);
+        }
+        if frames % 10 == 0 && accepted > 0 && lab.is_invited() {
+            accepted -= 1;
+            lab.next_sentence();
+            lab.play(true);
+        }
+        let text = lab.caption().says + " " + &lab.caption().why;
+        if said.last() != Some(&text) {
+            println!("{:5.1} s  {text}", f64::from(frames) / 10.0);
+            said.push(text);
+        }
+        frame(lab);
+    }
+    panic!("no ending: {said:#?}");
+}
+
+#[test]
+fn ending_comes_within_three_minutes_after_the_fate_of_the_lost_write() {
+    let mut lab = first_visit(Speed::AUTO);
+    let (said, seconds) = visit_to_the_ending(&mut lab, usize::MAX);
+    assert!(seconds < 180, "{seconds} s");
+    assert!(
+        said.iter().any(|text| text.contains("nobody was promised")),
+        "{said:#?}"
+    );
+    let ending = invitations(&lab).ending.unwrap();
+    assert_eq!(
+        ending.did,
+        "You stopped the leader, cut a link and split the network."
+    );
+
+    let longest = lab.cluster().submissions().filter_map(|write| match write.state {
+        raft_sim::SubmissionState::Done { at, .. } => Some(at.since(write.since).0),
+        _ => None,
+    });
+    let tenths: u64 = ending
+        .cost
+        .replace(|char: char| !char.is_ascii_digit(), "")
+        .parse()
+        .unwrap();
+    assert!(
+        (1..=2).contains(&(tenths - longest.max().unwrap() / 100_000)),
+        "{}",
+        ending.cost
+    );
+    (0..600).for_each(|_| {
+        frame(&mut lab);
+        assert_eq!(invitations(&lab).ending.as_ref(), Some(&ending));
+    });
+}
+
+#[test]
+fn ending_names_who_has_acted_and_what_was_stopped() {
+    let mut lab = first_visit(Speed::AUTO);
+    visit_to_the_ending(&mut lab, 0);
+    assert!(
+        invitations(&lab)
+            .ending
+            .unwrap()
+            .did
+            .starts_with("This page stopped the leader, ")
+    );
+    lab.act(Action::Stop { node: NodeId(2) });
+    visit_to_the_ending(&mut lab, 1);
+    assert!(
+        invitations(&lab)
+            .ending
+            .unwrap()
+            .did
+            .starts_with("You and this page stopped the leader, ")
+    );
+
+    let mut lab = first_visit(Speed::AUTO);
+    play_until(&mut lab, |lab| open_invitation(lab).is_some());
+    lab.act(Action::Stop { node: NodeId(2) });
+    visit_to_the_ending(&mut lab, usize::MAX);
+    assert!(
+        invitations(&lab)
+            .ending
+            .unwrap()
+            .did
+            .starts_with("You stopped a node, ")
+    );
 }
 
 #[test]
@@ -107,7 +197,7 @@ fn elections_of_a_cut_off_follower_do_not_replace_the_caption_of_a_command() {
         Caption::of(lab.cluster(), &feed).says
     };
     assert_eq!(caption_after(&mut lab, 1_000), "B keeps asking for votes.");
-    accept(Invitation::SendCommand, &mut lab);
+    lab.act(next_write(lab.run()));
     assert_eq!(caption_after(&mut lab, 1_000), "x=6 is committed.");
 }
 

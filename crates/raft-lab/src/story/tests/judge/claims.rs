@@ -27,7 +27,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "Writes stop, and the timers run down", |c| c.facts.leaders().is_empty()),
     (Effect, "The cluster has a leader again, and CMD is still there", |c| c.subject(|node| c.facts.has(node, c.command()))),
     (Effect, "The leader will send what it has missed", |c| c.subject(|node| hears_leader(c, node))),
-    (Effect, "Too few nodes are running|Two are no majority, so there is no leader", |c| running(c) < c.facts.majority()),
+    (Effect, "Too few nodes are running", |c| running(c) < c.facts.majority()),
     (Plain, "It takes # to elect or commit", |c| c.number(0) == c.facts.majority()),
     (Plain, "Click or tap a stopped node to restart it", RULE),
     (Plain, "The client waits", |c| c.facts.0.is_writing()),
