@@ -1,7 +1,8 @@
-// Shows the opening's headline and discs until the program has arrived.
+// Begins the opening while the program loads: its first sentence, with the timers of the real run. The program takes over
+// the time that has passed and the clicks so far (web/src/features/opening/first_picture.rs).
 //
-// The page's stylesheet places the stage. The discs follow the rules of web/src/stage/layout for five nodes, and
-// tests/e2e/first-picture.spec.ts compares both in many windows.
+// The page's stylesheet places the stage. The discs follow the rules of web/src/stage/layout for five nodes.
+// tests/e2e/first-picture.spec.ts compares picture and program in many windows.
 "use strict";
 (() => {
   /** @typedef {{ x: number, y: number }} Point */
@@ -9,12 +10,19 @@
   /** @type {(value: number, min: number, max: number) => number} */
   const clamp = (value, min, max) => Math.min(Math.max(value, min), max);
 
-  const getsOpening = () => {
+  // In the opening's run, in simulated milliseconds: where the picture begins, and when each node's timer runs out.
+  const START = 135;
+  const TIMEOUTS = [164.5, 318, 243.9, 211.6, 305];
+  // The first sentence is read in this many milliseconds. The first timer waits for the program at this part of its way.
+  const [READING, WAITS_AT] = [4250, 0.9];
+
+  // `Visit::start`
+  const getsFreshOpening = () => {
     const names = [...new URLSearchParams(location.search).keys()];
-    if (location.hash || names.some((name) => !/^(lang|ref|utm_\w+|\w+clid)$/.test(name))) return false;
+    if (!["", "#opening"].includes(location.hash) || names.some((name) => !/^(lang|ref|utm_\w+|\w+clid)$/.test(name))) return false;
     try {
       const isNew = !Object.keys(localStorage).some((key) => key.startsWith("raftarium."));
-      return isNew || localStorage.getItem("raftarium.newcomer") === "yes";
+      return !localStorage.getItem("raftarium.run") && (isNew || location.hash !== "" || localStorage.getItem("raftarium.newcomer") === "yes");
     } catch {
       return true;
     }
@@ -85,23 +93,59 @@
   const template = starting?.querySelector("template");
   if (!starting || !template) return;
   const picture = document.importNode(template.content, true);
-  const [app, svg, status] = [".app", "svg", ".loading"].map((selector) => picture.querySelector(selector));
-  if (!app || !svg || !status) return;
-  starting.replaceChildren(getsOpening() ? app : status);
+  for (const text of picture.querySelectorAll("[lang]")) if (text.getAttribute("lang") !== document.documentElement.lang) text.remove();
+  const [app, svg, ring, link, status] = [".app", "svg", "svg > g", '[data-name="link"]', ".loading"].map((selector) => picture.querySelector(selector));
+  if (!app || !svg || !ring || !link || !status) return;
+  if (!getsFreshOpening()) return starting.replaceChildren(status);
+  starting.replaceChildren(app);
+
+  /** @type {(element: Element | null, attributes: Record<string, string | number>) => void} */
+  const set = (element, attributes) => Object.entries(attributes).forEach(([name, value]) => element?.setAttribute(name, String(value)));
+  const nodes = [...ring.children].slice(1);
+  const links = nodes.flatMap((_, a) => nodes.map((_, b) => ({ a, b, element: /** @type {Element} */ (link.cloneNode(true)) })).slice(a + 1));
+  for (const { a, b, element } of links) set(element, { "data-name": `${"ABCDE"[a]}-${"ABCDE"[b]}` });
+  link.replaceWith(...links.map(({ element }) => element));
 
   const draw = () => {
     if (!svg.isConnected) return removeEventListener("resize", draw);
-    app.setAttribute("data-compact", String(innerWidth < 760 || (innerWidth < 960 && (innerHeight >= 1.3 * innerWidth || innerHeight < 480))));
-    const { width, height } = svg.getBoundingClientRect();
-    const scale = clamp(Math.min(width / 1280, height / 640), 1, 1.6);
-    const network = networkWidth(width / scale, (height - 4) / scale);
-    const spare = network < width / scale ? 0 : Math.max((height - 4) / scale - network * 1.05, 0) / 2;
-    const [{ radius, centres }, left] = [layout(network, (height - 4) / scale - 2 * spare), (width - network * scale) / 2];
-    for (const [node, disc] of [...svg.children].entries()) {
-      const { x, y } = centres[node] ?? { x: 0, y: 0 };
-      disc.setAttribute("transform", `translate(${left + x * scale} ${(y + spare) * scale + 2}) scale(${(radius * scale) / 44})`);
+    set(app, { "data-compact": String(innerWidth < 760 || (innerWidth < 960 && (innerHeight >= 1.3 * innerWidth || innerHeight < 480))) });
+    const bounds = svg.getBoundingClientRect();
+    const scale = clamp(Math.min(bounds.width / 1280, bounds.height / 640), 1, 1.6);
+    const [width, height] = [bounds.width / scale, (bounds.height - 4) / scale];
+    const network = networkWidth(width, height);
+    const spare = network < width ? 0 : Math.max(height - width * 1.05, 0) / 2;
+    const { radius, centres } = layout(network, height - 2 * spare);
+    set(ring, { transform: `translate(0 2) scale(${scale}) translate(${(width - network) / 2} ${spare})` });
+    for (const [number, { x, y }] of centres.entries()) {
+      const node = nodes[number] ?? null;
+      set(node, { transform: `translate(${x} ${y})` });
+      node?.querySelectorAll("circle").forEach((circle, part) => set(circle, { r: radius + (part > 0 ? 5.5 : 0) }));
+      set(node?.querySelector("text") ?? null, { "font-size": radius * 0.82, y: radius * 0.295 });
+    }
+    for (const { a, b, element } of links) {
+      const [from, to] = [centres[a], centres[b]];
+      if (!from || !to) continue;
+      const gap = (radius + 10) / Math.hypot(to.x - from.x, to.y - from.y);
+      const [x, y] = [(to.x - from.x) * gap, (to.y - from.y) * gap];
+      for (const line of element.children) set(line, { x1: from.x + x, y1: from.y + y, x2: to.x - x, y2: to.y - y });
     }
   };
   addEventListener("resize", draw);
   draw();
+
+  const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+  /** @type {(elapsed: number, last?: number) => void} */
+  const runTimers = (elapsed, last) => {
+    const now = START + (Math.min(...TIMEOUTS) - START) * Math.min(elapsed / READING, WAITS_AT);
+    set(starting, { "data-elapsed": Math.round(elapsed), "data-now": Math.round(now * 1000) });
+    for (const [number, timeout] of elapsed === 0 || !isStill ? TIMEOUTS.entries() : [])
+      set(nodes[number]?.querySelector(".timer circle") ?? null, { "stroke-dasharray": `${Math.round(1000 * (1 - now / timeout))} 2000` });
+    // No time passes in a hidden tab.
+    if (elapsed < READING && svg.isConnected) requestAnimationFrame((time) => runTimers(elapsed + Math.min(time - (last ?? time), 100), time));
+  };
+  runTimers(0);
+
+  app.addEventListener("click", ({ target }) => {
+    if (target instanceof Element) target.closest("[data-name]")?.toggleAttribute("data-pending");
+  });
 })();

@@ -2,6 +2,7 @@
 import type { Page } from "@playwright/test";
 import { daily, expect, test } from "./lab.ts";
 import { seeded } from "./seeded.ts";
+import { settle } from "./waits.ts";
 
 const PROGRAM = /raftarium-web-\w+_bg\.wasm$/;
 const KNOWN = [[390, 844], [1366, 650], [1920, 1080], [844, 390], [1024, 487], [320, 560], [768, 1024], [2560, 1440], [640, 360]];
@@ -14,35 +15,67 @@ async function holdProgram(page: Page): Promise<() => void> {
   return release;
 }
 
-/** The centre and the height of the headline and of each disc. */
-const positions = (page: Page, discs: string) =>
-  page.locator(`.opening-title h2, ${discs}`).evaluateAll((elements) =>
-    elements.flatMap((element) => {
-      const { x, y, width, height } = element.getBoundingClientRect();
-      return [x + width / 2, y + height / 2, height];
-    }),
+/** The centre and the height of the texts, of Next, and of each disc, timer and link. */
+const positions = (page: Page) =>
+  page.evaluate(() =>
+    [".opening-title > *", ".caption > p", ".opening-dots", ".opening-steps .strong", "svg .disc", ".timer circle", "svg .line"].flatMap((selector) =>
+      [...document.querySelectorAll(selector)].filter((one) => !one.closest(".board")).flatMap((element) => {
+        const { x, y, width, height } = element.getBoundingClientRect();
+        return [x + width / 2, y + height / 2, height];
+      }),
+    ),
   );
+
+const texts = (page: Page) => page.locator(".opening-title, .opening-foot .caption, .opening-steps .strong").allInnerTexts();
+
+/** What is left of each timer, in thousandths. */
+const timers = (page: Page) => page.locator(".timer circle").evaluateAll((all) => all.map((one) => Number.parseInt(one.getAttribute("stroke-dasharray")!)));
 
 for (let number = 0; number < 40; number++) {
   const random = seeded(number);
   const [width, height] = (KNOWN[number] ?? [320 * 8 ** random(), 360 * 4 ** random()]).map(Math.round);
   const language = number % 2 === 0 ? "en" : "de";
-  test(`headline and discs stay in place when the program arrives: ${width}x${height}, ${language}`, daily(number < 10), async ({ lab, page }) => {
+  test(`nothing jumps when the program arrives: ${width}x${height}, ${language}`, daily(number < 10), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     const release = await holdProgram(page);
-    await page.goto(`./?lang=${language}`, { waitUntil: "domcontentloaded" });
-    await expect(page.locator("[data-starting] progress")).toBeVisible();
-    const headline = await page.locator("[data-starting] h2").innerText();
-    const before = await positions(page, "[data-starting] circle");
-    expect(before).toHaveLength(18);
+    await page.goto(`./?lang=${language}${number % 3 === 0 ? "#opening" : ""}`, { waitUntil: "domcontentloaded" });
+    await page.locator("[data-starting] progress").waitFor();
+    const atStart = await timers(page);
+    await page.evaluate((milliseconds) => advanceClock(milliseconds), random(600, 6_000));
+    const [before, said, left] = [await positions(page), await texts(page), await timers(page)];
+    expect(before).toHaveLength(3 * 26);
+    expect(Math.min(...left), "the first timer runs down, and waits short of empty").toBeGreaterThan(0);
+    expect(left[0]).toBeLessThan(atStart[0]);
     release();
-    await expect(lab.nodes()).toHaveCount(5);
-    await expect(page.locator("[data-headline]")).toHaveText(headline);
-    const after = await positions(page, "[data-disc]");
-    const moved = after.map((value, index) => Math.round(Math.abs(value - before[index])));
+    await lab.node("E").waitFor();
+    await settle(page);
+    expect(await texts(page)).toEqual(said);
+    const moved = (await positions(page)).map((value, index) => Math.round(Math.abs(value - before[index])));
     expect(Math.max(...moved), `moved by ${moved}`).toBeLessThanOrEqual(2);
+    const gaps = (await timers(page)).map((value, node) => Math.abs(value - left[node]));
+    expect(Math.max(...gaps), `timers differ by ${gaps}`).toBeLessThanOrEqual(2);
   });
 }
+
+test("clicks before the program has arrived show as pending, and are then carried out", async ({ lab, page }) => {
+  const release = await holdProgram(page);
+  await page.goto("./", { waitUntil: "domcontentloaded" });
+  for (const name of ["B", "D", "D", "A-E"]) await page.locator(`[data-name="${name}"]`).click();
+  await expect(page.locator("[data-pending]")).toHaveCount(2);
+  release();
+  await expect(page.locator('[data-node][data-state="stopped"]')).toHaveAttribute("data-node", "B");
+  await expect(lab.link("A-E")).toHaveAttribute("data-cut", "both");
+});
+
+test("after a long download, the first sentence is not read a second time", async ({ lab, page }) => {
+  const release = await holdProgram(page);
+  await page.goto("./", { waitUntil: "domcontentloaded" });
+  await page.evaluate(() => advanceClock(6_000));
+  release();
+  await lab.node("E").waitFor();
+  await page.evaluate(() => advanceClock(400));
+  expect(await lab.inRole("candidate")).toEqual(["A"]);
+});
 
 test("progress bar grows while the program downloads", { tag: "@chromium" }, async ({ page, complaints }) => {
   // The test ends before the download.

@@ -18,12 +18,10 @@ pub mod ui;
 pub fn start() {
     browser::crash::install_panic_hook();
     browser::locale::begin();
-    let document = browser::window().document();
-    let find = |selector| document.as_ref()?.query_selector(selector).ok()?;
-    if let Some(starting) = find("[data-starting]") {
-        starting.remove();
-    }
-    if let Some(root) = find("#app") {
+    if let Some(root) = browser::window()
+        .document()
+        .and_then(|document| document.get_element_by_id("app"))
+    {
         yew::Renderer::<app::App>::with_root(root).render();
     }
 }

@@ -32,6 +32,7 @@ use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
 use crate::features::menu::state::{self as menu, Menu};
+use crate::features::opening::first_picture;
 use crate::features::pointer::{self, Pointer};
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::Request;
@@ -213,6 +214,8 @@ impl Component for App {
             let visibility = app.visibility();
             app.live.start(&mut app.visit.lab, visibility);
         }
+        let clicks = first_picture::take_over(&mut app.visit.lab);
+        app.apply(clicks);
         app.follow();
         app.refresh();
         app

@@ -4,7 +4,7 @@ use crate::command::Command;
 use crate::lab::Lab;
 use crate::modes::opening::invitations::{Invitation, Invitations};
 use crate::modes::opening::script::Step;
-use raft_sim::Micros;
+use raft_sim::{Instant, Micros};
 
 /// The ending takes the place of the caption, so it waits this long after the latest news: five seconds on the screen.
 const NEWS_STANDS: Micros = Micros::from_millis(100);
@@ -14,6 +14,14 @@ impl Lab {
     pub fn show_opening(&mut self) {
         self.go_home();
         self.change(|parts, modes| modes.opening.show(parts));
+    }
+
+    /// Goes on at this instant of the first sentence, which has been in sight for this wall time.
+    pub fn continue_reading(&mut self, now: Instant, read_micros: u64) {
+        self.change(|parts, _| {
+            parts.history.run_mut().advance_to(now);
+            parts.playback.count_as_read(read_micros);
+        });
     }
 
     /// Shows the full page, in which the run goes on.

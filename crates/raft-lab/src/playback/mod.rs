@@ -72,6 +72,11 @@ impl Playback {
         self.waits_for_reader = self.playing;
     }
 
+    /// The first caption has already been in sight for this wall time.
+    pub(crate) const fn count_as_read(&mut self, wall_micros: u64) {
+        self.pace.read_before = wall_micros;
+    }
+
     pub const fn waits_for_reader(&self) -> bool {
         self.waits_for_reader
     }

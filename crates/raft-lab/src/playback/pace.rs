@@ -133,6 +133,8 @@ pub struct Pace {
     left_at: Option<(Instant, Place, Fingerprint)>,
     /// Wall time until the caption has been read.
     reading_micros: u64,
+    /// Wall time for which the first caption was in sight before the first frame.
+    pub(super) read_before: u64,
     /// The latest sentences, without their names and numbers.
     recent: VecDeque<String>,
 }
@@ -196,7 +198,11 @@ impl Pace {
                 (false, true) => WAIT_FIRST_MICROS,
                 (false, false) => READING_MAX_MICROS,
             };
-            self.reading_micros = self.reading_time(&forecast.caption).min(limit);
+            let read = std::mem::take(&mut self.read_before);
+            self.reading_micros = self
+                .reading_time(&forecast.caption)
+                .min(limit)
+                .saturating_sub(read);
         }
         self.forecast = forecast;
     }

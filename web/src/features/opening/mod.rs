@@ -1,5 +1,6 @@
 //! The opening: a cluster under a headline, with most controls hidden. The bare address leads first-time visitors there.
 
+pub mod first_picture;
 pub mod texts;
 pub mod view;
 
