@@ -66,7 +66,7 @@ impl Lab {
     /// Opens the place *Logs*. If `place` names no valid table, the board shows `last`.
     pub fn begin_logs(&mut self, place: &LogsPlace, last: Table) {
         self.change(|parts, modes| {
-            modes.open(Some(OpenLesson::Logs(Box::new(Logs::begin(parts, place, last)))))
+            modes.open(Some(OpenLesson::Logs(Box::new(Logs::begin(parts, place, last)))));
         });
     }
 

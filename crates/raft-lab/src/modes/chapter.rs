@@ -269,7 +269,7 @@ impl Mode for OpenChapter {
             }
         } else {
             moves::replay(progress, parts.history.run_mut(), &mut |run, _| {
-                self.guide.look(run)
+                self.guide.look(run);
             });
             self.guide.look(parts.history.run());
         }

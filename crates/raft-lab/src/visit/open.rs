@@ -321,7 +321,7 @@ impl Visit {
     fn begin_chapter(&mut self, (number, stop): (usize, usize)) -> Option<()> {
         let chapter = tour::chapter(number)?;
         self.runs.replace(&mut self.lab, |lab| {
-            lab.begin_chapter(chapter, Some(number), stop)
+            lab.begin_chapter(chapter, Some(number), stop);
         });
         Some(())
     }

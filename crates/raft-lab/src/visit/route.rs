@@ -98,7 +98,7 @@ impl Route {
             ("chapters", None) => route = FullPage::Chapters.into(),
             ("summary", None) => route = FullPage::Strip(StripOf::Run).into(),
             ("glossary", word) => {
-                route.overlay = Some(glossary_at(&word.unwrap_or_default().replace("%20", " ")))
+                route.overlay = Some(glossary_at(&word.unwrap_or_default().replace("%20", " ")));
             }
             ("rules", rule) => {
                 route = Place::Lab.into();

@@ -198,7 +198,7 @@ impl Runs {
         let cause = difference.as_ref().map(|difference| difference.cause);
         let link = self.link.take();
         self.replace(lab, |lab| {
-            lab.show_opened_run(run, cause == Some(DifferenceCause::OtherVersion))
+            lab.show_opened_run(run, cause == Some(DifferenceCause::OtherVersion));
         });
         (self.link, self.loaded) = (link, Some(Loaded::Recording));
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {

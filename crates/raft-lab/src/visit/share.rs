@@ -43,7 +43,6 @@ impl Visit {
             (Some(FullPage::Trace), _) => return Subject::Trace,
             (Some(FullPage::Strip(StripOf::Run)), _) => return Subject::Summary,
             (Some(FullPage::Strip(StripOf::Harm(run))), _) => return Subject::Verdict(run),
-            (Some(FullPage::Strip(StripOf::Table)), _) => texts::OPENS_ANSWER,
             (Some(FullPage::Chapters | FullPage::Cards | FullPage::Challenges), _) => texts::OPENS_PAGE,
             (None, Place::Opening | Place::Lab | Place::Link(_)) => {
                 return verdict.map_or(Subject::Run, Subject::Verdict);
@@ -51,7 +50,7 @@ impl Visit {
             (None, Place::Logs(logs)) if logs.questions.is_empty() && logs.watched.is_none() => {
                 texts::OPENS_TABLE
             }
-            (None, Place::Logs(_)) => texts::OPENS_ANSWER,
+            (Some(FullPage::Strip(StripOf::Table)), _) | (None, Place::Logs(_)) => texts::OPENS_ANSWER,
             (None, Place::Listed(_)) => texts::OPENS_QUESTIONS,
             (None, _) if self.lab.modes().challenge().is_some() => texts::OPENS_CHALLENGE,
             (None, _) => texts::OPENS_STEP,
