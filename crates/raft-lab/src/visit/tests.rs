@@ -80,7 +80,7 @@ fn bare_logs_has_figure_7_and_later_the_last_table() {
     tab.change(|visit| {
         _ = visit
             .lab
-            .change_logs(|logs, parts| logs.set_text(parts, "1 2\n1".to_owned()))
+            .change_logs(|logs, parts| logs.set_text(parts, "1 2\n1".to_owned()));
     });
     tab.visit_again("", "logs");
     assert_eq!(tab.address(), "logs/1,2/1");

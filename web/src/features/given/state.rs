@@ -87,12 +87,11 @@ pub fn edit(lab: &mut Lab) -> Request {
 
 /// Returns from a proof, or from a run in the lab, to its table.
 pub fn back_to_table(lab: &mut Lab) -> Reply {
-    match lab.cluster().given().filter(|_| !lab.is_in_lesson()) {
-        Some(table) => Request::go_to(Place::of_table(table)).into(),
-        None => {
-            lab.try_again();
-            Request::RevealStage.into()
-        }
+    if let Some(table) = lab.cluster().given().filter(|_| !lab.is_in_lesson()) {
+        Request::go_to(Place::of_table(table)).into()
+    } else {
+        lab.try_again();
+        Request::RevealStage.into()
     }
 }
 

@@ -271,7 +271,7 @@ impl Walk {
             _ if page.is_some() => self.leave("close the page", Visit::close_page),
             _ if sheet.is_some() => self.close(is_on_top, |visit| visit.layout.close_panel()),
             13 if self.tab.visit.layout.compact => {
-                self.cover("open the story", |visit| visit.layout.show(Panel::Feed))
+                self.cover("open the story", |visit| visit.layout.show(Panel::Feed));
             }
             14 if slides => self.close(is_on_top, |visit| visit.layout.slides = false),
             14 if self.below(3) == 0 => self.cover("present", |visit| visit.layout.slides = true),
@@ -313,7 +313,7 @@ impl Walk {
                 }
             }
             4 if self.lab().modes().logs().is_none() => {
-                self.leave("Logs", |visit| visit.open_section(Section::Logs))
+                self.leave("Logs", |visit| visit.open_section(Section::Logs));
             }
             5 if self.lab().modes().chapter().is_none() => {
                 let lesson = raft_lessons::LessonLink {
@@ -348,7 +348,7 @@ impl Walk {
         if choice == 0 && is_at_table {
             let table = modes.logs().unwrap().table().clone();
             self.leave("Run from here", |visit| {
-                visit.runs.run_table(&table, &mut visit.lab)
+                visit.runs.run_table(&table, &mut visit.lab);
             });
             self.add_run();
         } else if choice == 0 && self.lab().is_in_lesson() && modes.practice().is_none() {
@@ -359,7 +359,7 @@ impl Walk {
             match guide.progress() {
                 Progress::Tries => self.act("stop the leader", |lab| _ = Command::StopLeader.run(lab)),
                 Progress::Waits if guide.stop().predict.is_some() && choice < 3 => {
-                    self.act("bet", |lab| lab.guess(choice - 1))
+                    self.act("bet", |lab| lab.guess(choice - 1));
                 }
                 Progress::Waits => self.act("skip", |lab| _ = lab.go_on()),
                 Progress::Done if guide.is_last() => {}
@@ -407,15 +407,15 @@ impl Walk {
                 self.act("ask", |lab| _ = lab.change_logs(|logs, _| logs.ask(question)));
             }
             4 if is_valid => self.cover("history", |visit| {
-                visit.layout.full_page = Some(FullPage::Strip(StripOf::Table))
+                visit.layout.full_page = Some(FullPage::Strip(StripOf::Table));
             }),
             5 if is_valid && self.lab().cluster().nodes() == 3 => {
                 self.leave("watch", |visit| {
-                    _ = visit.lab.change_logs(|logs, parts| logs.watch(parts, watched))
+                    _ = visit.lab.change_logs(|logs, parts| logs.watch(parts, watched));
                 });
             }
             _ => self.act("type a table", |lab| {
-                _ = lab.change_logs(|logs, parts| logs.set_text(parts, text))
+                _ = lab.change_logs(|logs, parts| logs.set_text(parts, text));
             }),
         }
     }
@@ -423,10 +423,10 @@ impl Walk {
     fn act_in_lab(&mut self, choice: usize) {
         match choice {
             _ if self.lab().is_in_opening() => {
-                self.leave("show all controls", |visit| visit.lab.end_opening())
+                self.leave("show all controls", |visit| visit.lab.end_opening());
             }
             0 => self.cover("summary", |visit| {
-                visit.layout.full_page = Some(FullPage::Strip(StripOf::Run))
+                visit.layout.full_page = Some(FullPage::Strip(StripOf::Run));
             }),
             1 => {
                 let harm = FullPage::Strip(StripOf::Harm(Rc::new(run_of(1).recording())));
