@@ -3,7 +3,7 @@
 use super::invitations::Invitation;
 use super::script::Step;
 use super::signs::Sign;
-use crate::i18n::Text;
+use crate::i18n::{Text, language};
 use crate::modes::faults::Undo;
 use crate::say;
 use raft_sim::letter;
@@ -237,3 +237,29 @@ pub(crate) const RUN_KEPT: Text = Text::new(
     "This is the opening. Your run is kept.",
     "Das ist die Einführung. Dein Lauf bleibt erhalten.",
 );
+
+/// `causes` says whether the visitor has caused a fault, and whether the page has.
+pub(super) fn faults_caused(causes: (bool, bool), was_leader: bool) -> String {
+    let who = match causes {
+        (true, false) => Text::new("You", "Du hast"),
+        (true, true) => Text::new("You and this page", "Du und diese Seite habt"),
+        (false, _) => Text::new("This page", "Diese Seite hat"),
+    };
+    let stopped = match was_leader {
+        true => Text::new("the leader", "den Leader"),
+        false => Text::new("a node", "einen Knoten"),
+    };
+    say!(
+        "{who} stopped {stopped}, cut a link and split the network.",
+        "{who} {stopped} gestoppt, eine Verbindung getrennt und das Netz geteilt."
+    )
+}
+
+pub(super) fn cost_of_faults(longest_wait_micros: u64) -> String {
+    let tenths = longest_wait_micros.div_ceil(100_000);
+    let wait = format!("{}{}{}", tenths / 10, language().point(), tenths % 10);
+    say!(
+        "No confirmed write was lost, and none took longer than {wait}\u{a0}s.",
+        "Nichts Bestätigtes ging verloren, und nichts davon dauerte länger als {wait}\u{a0}s."
+    )
+}
