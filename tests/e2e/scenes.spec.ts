@@ -69,7 +69,7 @@ test("one click returns to the run before the scenes, unchanged, after several s
 test("on a phone, one button leads to the scenes, and the hint is below the stage", async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await lab.open({ seed: "2a", speed: "1" });
-  await expect(page.locator("[data-scenes] button:visible")).toHaveText(["Stop the leader", "More"]);
+  await expect(page.locator("[data-scenes] button:visible")).toHaveText(["Stop the leader", "Split the network", "More"]);
   await lab.command("scenes").click();
   await expect(page.locator("[data-prepared] p")).toHaveText(Array(3).fill(/^Start another run/));
   const last = page.locator('[data-command="lose-messages"]');
