@@ -14,6 +14,9 @@ const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"
 const VISITS = 3;
 const SLOW = { latency: 150, downloadThroughput: 1.6e6 / 8 };
 const FAST = { latency: 40, downloadThroughput: 10e6 / 8 };
+const FULL = { latency: 0, downloadThroughput: -1 };
+const SENTENCE = ".caption-says";
+const CANDIDATE = '[data-node][data-role="candidate"]';
 const STOPPED = '[data-node][data-state="stopped"]';
 
 /** Returns the milliseconds until the frame that has `selector`: from the navigation, or for STOPPED from a tap on a node. */
@@ -32,7 +35,7 @@ async function visit(address, network, selector) {
   }, selector);
   await page.goto(address, { waitUntil: "commit" });
   if (selector === STOPPED) {
-    await page.locator('[data-node][data-role="candidate"]').waitFor();
+    await page.locator(CANDIDATE).waitFor();
     await page.locator('[data-node="C"]').tap();
   }
   const milliseconds = await page.evaluate(() => window.shown);
@@ -41,7 +44,9 @@ async function visit(address, network, selector) {
 }
 
 for (const [what, hash, network, selector] of [
-  ["five discs, 1.6 Mbit/s", "", SLOW, "[data-starting] circle, [data-node]"],
+  ["first sentence, 1.6 Mbit/s", "", SLOW, SENTENCE],
+  ["first candidate, 1.6 Mbit/s", "", SLOW, CANDIDATE],
+  ["first candidate, no throttling", "", FULL, CANDIDATE],
   ["running cluster, 1.6 Mbit/s", "", SLOW, "[data-node]"],
   ["tour, 1.6 Mbit/s", "#tour", SLOW, ".course-caption"],
   ["tour, 10 Mbit/s", "#tour", FAST, ".course-caption"],
