@@ -30,7 +30,7 @@ function look(): View {
   const lesson = data(".course", "tour", "stop", "challenge") + text(".practice-asks [data-facts]");
   const run = `${text("[data-seed]")} with ${all("[data-node]").length} nodes`;
   const strip = text('[data-dialog="strip"] h2');
-  const list = covers.find((name) => ["gallery", "challenges"].includes(name));
+  const list = covers.find((name) => ["chapters", "gallery", "challenges"].includes(name));
   const faults = data('[data-link]:not([data-cut="none"])', "link") + data('[data-node][data-state="stopped"]', "node");
   const isLab = !lesson && table === undefined;
   return {
