@@ -937,6 +937,12 @@ const AREAS: Record<string, Checks> = {
       await user.press("answer");
       await shows(page, '[data-answer][aria-pressed="true"]');
     },
+    "open-in-lab": async ({ user, page }) => {
+      await visit(page, "tour/elections");
+      await user.press("stage:node", '[data-node="B"]');
+      await user.press("open-in-lab");
+      await shows(page, ".course", 0);
+    },
     "course-hint course-show course-replay course-take-over": async ({ user, page }) => {
       await visit(page, "tour/elections/stop-leader");
       await user.press("course-hint");

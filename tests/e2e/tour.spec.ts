@@ -297,8 +297,8 @@ test("a stop zooms in on its subject and dims the rest, and clicks still hit the
   expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThan(foot?.y ?? 0);
   // Click the coordinates, not the element, to check that no other element covers the node.
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + (box?.height ?? 0) / 2);
-  await expect(lab.node(name)).toHaveAttribute("data-selected", "true");
-  await lab.command("course-take-over").click();
+  await expect(page.locator("[data-notice]")).toContainText(`stop and restart ${name}.`);
+  await lab.command("open-in-lab").click();
   await expect(page.locator("[data-far]")).toHaveCount(0);
   await expect.poll(scale).toBeCloseTo(1, 2);
 });

@@ -111,6 +111,8 @@ pub enum Command {
     /// Show the rules of figure 2.
     Rules,
     BackToTable,
+    /// Continue in the lab with a run that the user could only watch.
+    OpenInLab,
     NewSeed,
     /// Start again with the same seed and without the user's actions.
     Reset,
@@ -302,6 +304,7 @@ impl From<Offer> for Command {
             Offer::Save => Self::Save,
             Offer::StartFresh => Self::StartFresh,
             Offer::UpdatePage => Self::UpdatePage,
+            Offer::OpenInLab => Self::OpenInLab,
         }
     }
 }

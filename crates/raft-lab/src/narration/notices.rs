@@ -21,6 +21,7 @@ pub enum Offer {
     Save,
     StartFresh,
     UpdatePage,
+    OpenInLab,
 }
 
 impl Notice {

@@ -3,6 +3,7 @@
 
 use crate::browser::set_timeout;
 use crate::features::request::{Reply, Request};
+use crate::i18n;
 use crate::stage::Stage;
 use crate::stage::pointer::{Target, hit_test};
 use crate::ui::geometry::{Line, Point};
@@ -11,6 +12,7 @@ use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
 use raft_lab::modes::opening::invitations::next_write;
 use raft_lab::modes::proof::Proof;
+use raft_lab::narration::notices::Offer;
 use raft_lab::{Lab, Selection};
 use raft_sim::{Action, NodeId, Running, node_name};
 use wasm_bindgen::JsCast;
@@ -224,10 +226,11 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
 }
 
 /// Stops or starts a node. Opens its menu instead if a challenge forbids that, or if the node is a real
-/// process, which a stray click must not kill.
+/// process, which a stray click must not kill. Offers the lab if the user can only watch.
 fn click_node(node: NodeId, lab: &mut Lab) -> Reply {
     if lab.is_narrated() {
-        return Request::Select(Some(Selection::Node(node))).into();
+        lab.offer(i18n::stop_it_in_lab(node_name(node)), &[Offer::OpenInLab]);
+        return Reply::RENDER;
     }
     let (command, action) = match lab.cluster().running(node) {
         Some(Running::Stopped) => (Command::Restart, Action::Restart { node }),
