@@ -135,10 +135,15 @@ impl History {
     /// Returns `true` if the current run has the settings, the seed and the actions of this recording, and is
     /// at least as long.
     pub fn has_run_of(&self, recording: &Recording) -> bool {
+        self.begins_with(recording) && self.run.actions().len() == recording.actions.len()
+    }
+
+    /// Like [`Self::has_run_of`], but further actions may follow.
+    pub fn begins_with(&self, recording: &Recording) -> bool {
         let cluster = self.cluster();
         !cluster.is_real()
             && (cluster.settings(), cluster.seed()) == (&recording.settings, recording.seed)
-            && self.run.actions() == recording.actions
+            && self.run.actions().starts_with(&recording.actions)
             && self.run.end() >= recording.end.at
     }
 

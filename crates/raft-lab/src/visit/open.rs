@@ -236,7 +236,7 @@ impl Visit {
                     && is_default
                     && !default_run::is_of(self.lab.cluster())
                 {
-                    self.show_opening("");
+                    self.show_opening(&route.progress);
                 }
                 self.lab.end_opening();
             }
@@ -366,16 +366,20 @@ impl Visit {
         self.lab.switch(id);
         self.lab.seek(at);
         self.lab.dismiss();
-        self.lab
-            .change(|_, modes| modes.failing.switch(progress.contains(KEEPS_FAILING)));
+        self.resume_failing(progress);
         self.lab.play(!progress.contains(PAUSED));
         self.runs.changed(&mut self.lab);
         true
     }
 
+    fn resume_failing(&mut self, progress: &str) {
+        self.lab
+            .change(|_, modes| modes.failing.switch(progress.contains(KEEPS_FAILING)));
+    }
+
     /// The run in the lab goes on if it is the opening's, and else stays as a branch.
     fn show_opening(&mut self, run: &str) {
-        self.return_to_run(run);
+        let is_return = self.return_to_run(run);
         self.runs.unlink(&mut self.lab);
         if !self.is_starting() {
             self.runs.autosave.save(&mut self.lab);
@@ -384,6 +388,9 @@ impl Visit {
         self.lab.show_opening();
         if self.lab.branches().current() != branch {
             self.runs.autosave.new_run();
+        }
+        if !is_return && run.contains(KEEPS_FAILING) {
+            self.resume_failing(run);
         }
         self.host
             .keep_for_crash(self.lab.history().replayable_recording());
@@ -395,6 +402,12 @@ impl Visit {
             Err(error) => return self.lab.show_error(i18n::error_text(&error)),
         };
         let is_return = self.return_to_run(run);
+        let history = self.lab.history();
+        // The visitor has gone on with this run under another entry, so the link no longer names it.
+        if is_return && history.begins_with(&recording) && !history.has_run_of(&recording) {
+            self.runs.unlink(&mut self.lab);
+            return self.lab.end_opening();
+        }
         self.runs.link = Some(link.to_owned());
         if let Some(lesson) = link
             .split('&')
