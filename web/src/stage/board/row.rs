@@ -217,15 +217,16 @@ fn draw_state(backdrop: &Element, head: &RowHeader, grid: &Grid, band: Rect) {
         } else {
             1
         });
-    let first = band.centre().y - if shown == 2 { 8.0 } else { 0.0 };
-    let (font, left) = (grid.font.min(band.height() * 0.8), grid.state + 6.0);
+    let line_height = (grid.font * 1.25).min(band.height() / if shown == 2 { 2.0 } else { 1.0 });
+    let first = band.centre().y - if shown == 2 { line_height / 2.0 } else { 0.0 };
+    let (font, left) = (line_height / 1.25, grid.state + 6.0);
     // Sorted, so that two keys do not swap places with each write.
     let mut lines: Vec<&String> = head.state.iter().take(shown).collect();
     if !lines.is_sorted() {
         lines.reverse();
     }
     for (line, text) in lines.into_iter().enumerate() {
-        let (y, mut right) = (first + 16.0 * count_as_f64(line), grid.area.right);
+        let (y, mut right) = (first + line_height * count_as_f64(line), grid.area.right);
         if line + 1 == shown && head.keys > shown {
             let size = font * 0.8;
             // The dots reach into the margin of the board.
