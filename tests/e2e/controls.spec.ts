@@ -940,10 +940,10 @@ const AREAS: Record<string, Checks> = {
     "open-in-lab": async ({ user, page }) => {
       await visit(page, "tour/elections");
       await user.press("stage:node", '[data-node="B"]');
-      await user.press("open-in-lab");
+      await user.press("open-in-lab", ":is([data-notice] *)");
       await shows(page, ".course", 0);
     },
-    "course-hint course-show course-replay course-take-over": async ({ user, page }) => {
+    "course-hint course-show course-replay": async ({ user, page }) => {
       await visit(page, "tour/elections/stop-leader");
       await user.press("course-hint");
       await says(page, ".course-task", "crown");
@@ -952,7 +952,7 @@ const AREAS: Record<string, Checks> = {
       await user.press("course-replay");
       await shows(page, `[data-node]${STOPPED}`, 0);
       await user.press("course-show");
-      await user.press("course-take-over");
+      await user.press("open-in-lab");
       await shows(page, ".course", 0);
       await shows(page, `[data-node]${STOPPED}`);
     },

@@ -214,7 +214,7 @@ test("a card explains why it has no search, and compares its run with correct Ra
 
 test("a card's run stays in the lab after the card is closed", async ({ lab, page }) => {
   await at(lab, "gallery/double-vote");
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await expect(panel(lab)).toHaveCount(0);
   await expect(page.locator(".rule-off")).toBeVisible();
   await expect.poll(() => page.url()).not.toContain("#");

@@ -3,7 +3,7 @@ import { expect, test } from "./lab.ts";
 
 test("after Open in lab, stopping the leader leads to an election within the lab's timeouts", async ({ lab, page }) => {
   await page.goto("./#tour/write/spread");
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await lab.node("A").click();
   await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
   const clock = async () => Number.parseFloat((await page.locator("[data-clock]").textContent()) ?? "");

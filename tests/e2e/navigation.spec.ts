@@ -34,7 +34,7 @@ test("the lab returns to its own run after the gallery, with all rules on", asyn
 
 test("the note about a rule that is off has a button to switch it on", async ({ lab, page }) => {
   await page.goto("./#gallery/forgotten-vote");
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await expect(page.locator(".rule-off")).toBeVisible();
   await page.locator(".rule-off").getByRole("button").click();
   await expect(page.locator(".rule-off")).toHaveCount(0);

@@ -118,7 +118,7 @@ test("the tour begins with one disc, and each sign appears in the step that name
     await expect.poll(async () => (await where(lab)).slice(0, 2).join("/")).toBe(stop);
     await expect.poll(shown, { message: stop }).toBe(expected);
   }
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await expect.poll(shown).toBe("client ring crown term board no-op index");
 });
 
@@ -140,7 +140,7 @@ test("returning to the tour lists all chapters and offers to continue at the las
   await page.locator('[data-place="tour"]').click();
   await expect(course(lab)).toHaveAttribute("data-stop", "one");
   await at(lab, "tour/leader/heartbeats");
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await page.locator('[data-place="tour"]').click();
   const chapters = page.locator('[data-dialog="chapters"]');
   await expect(chapters.locator("[data-chapter]")).toHaveCount(CHAPTERS.length);
@@ -244,7 +244,7 @@ test("the tour resumes after a finished exercise, and the lab can take over its 
   await expect(course(lab)).toHaveAttribute("data-stop", "wall");
   await loadAfresh(page, "./#tour");
   await expect(course(lab)).toHaveAttribute("data-stop", "wall");
-  await lab.command("course-take-over").click();
+  await lab.command("open-in-lab").click();
   await expect(course(lab)).toHaveCount(0);
   await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(6);
   await expect.poll(() => page.url()).not.toContain("#");
@@ -298,7 +298,7 @@ test("a stop zooms in on its subject and dims the rest, and clicks still hit the
   // Click the coordinates, not the element, to check that no other element covers the node.
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + (box?.height ?? 0) / 2);
   await expect(page.locator("[data-notice]")).toContainText(`stop and restart ${name}.`);
-  await lab.command("open-in-lab").click();
+  await page.locator('[data-notice] [data-command="open-in-lab"]').click();
   await expect(page.locator("[data-far]")).toHaveCount(0);
   await expect.poll(scale).toBeCloseTo(1, 2);
 });

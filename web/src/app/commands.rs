@@ -71,7 +71,7 @@ impl App {
             Command::Scene(scene) => return controls.scenes.play(scene, lab, runs, stage),
             Command::Write => controls.form.focus(),
             Command::EditLogs => return given::edit(lab).into(),
-            Command::OpenInLab => return Request::OpenInLab.into(),
+            Command::OpenInLab => runs.take_over(lab),
             Command::BackToTable => return given::back_to_table(lab),
             Command::NewSeed => runs.reseed(lab),
             // Inside a lesson, a reset restarts the lesson.

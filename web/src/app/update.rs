@@ -208,7 +208,6 @@ impl App {
             Request::RevealStage => layout.reveal_stage(),
             Request::GoTo(route) => self.visit.open(route),
             Request::OpenSection(section) => self.visit.open_section(section),
-            Request::OpenInLab => runs.take_over(lab),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
             Request::OpenTrace(trace, labels) => {

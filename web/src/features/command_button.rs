@@ -1,8 +1,15 @@
 //! The button for a command of the command table.
 
+use crate::features::page::Page;
+use crate::features::request::Request;
 use crate::ui::icons::Icon;
 use raft_lab::command::{Command, Facts, key_name};
 use yew::prelude::*;
+
+/// Renders the plain button of a command.
+pub fn command_button(page: &Page, command: Command, class: &'static str) -> Html {
+    html! { <CommandButton {command} {class} facts={page.facts} onclick={page.on(Request::Command)} /> }
+}
 
 #[derive(Properties, PartialEq)]
 pub struct CommandButtonProps {

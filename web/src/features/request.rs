@@ -53,8 +53,6 @@ pub enum Request {
     GoTo(Route),
     /// Open a section, as its button in the header does.
     OpenSection(Section),
-    /// Close the lesson, and keep its run in the lab.
-    OpenInLab,
     /// Replace the run with a recording, at this event.
     OpenRun(Box<Recording>, Option<EventId>),
     OpenIncident(Vec<u8>),

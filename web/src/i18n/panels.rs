@@ -161,8 +161,6 @@ pub fn why_label(name: &str, state: &str) -> String {
     say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
 }
 
-pub const OPEN_IN_LAB: Text = Text::new("Open in lab", "Ins Labor");
-
 pub fn stop_it_in_lab(node: Letter) -> String {
     say!(
         "In the lab, you can stop and restart {node}.",

@@ -39,8 +39,6 @@ pub struct Facts {
     /// `true` if the page keeps causing faults.
     pub failing: bool,
     pub in_lesson: bool,
-    /// True if the user can only watch the run.
-    pub is_narrated: bool,
     pub nodes: u32,
     /// `true` if there is more than one branch.
     pub branched: bool,
@@ -101,7 +99,6 @@ impl Facts {
             writing: cluster.is_writing(),
             failing: lab.modes().failing.is_on() && !lab.is_in_lesson(),
             in_lesson: lab.is_in_lesson(),
-            is_narrated: lab.is_narrated(),
             nodes: cluster.nodes(),
             branched: lab.branches().all().len() > 1,
             can_undo_delete: lab.branches().can_undo(),

@@ -458,7 +458,7 @@ pub const TABLE: &[Entry] = &[
     entry(Command::OpenInLab, Group::Run, "open-in-lab", &[],
         || (Text::new("Open in lab", "Ins Labor"),
             Text::new("Take the cluster that you are watching to the lab, where you can change it.", "Nimmt den Cluster, dem du zusiehst, ins Labor mit, wo du ihn ändern kannst.")),
-        Page).when(|facts| facts.is_narrated),
+        Page).when(|facts| facts.in_lesson),
     entry(Command::Find, Group::Run, "find", &["/"],
         || (Text::new("Find a run", "Lauf suchen"),
             Text::new("Search for a run that breaks an invariant or shows a situation such as a split vote.", "Sucht einen Lauf, der eine Invariante verletzt oder eine Situation wie ein Patt zeigt.")),

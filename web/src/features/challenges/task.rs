@@ -1,9 +1,8 @@
 //! The panel with the task of the open challenge.
 
 use crate::features::challenges::texts;
-use crate::features::command_button::CommandButton;
+use crate::features::command_button::command_button;
 use crate::features::page::Page;
-use crate::features::request::Request;
 use crate::features::tour::caption::rich_text;
 use crate::features::tour::texts as tour_texts;
 use crate::features::tour::view::{Press, button};
@@ -62,12 +61,12 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
             }
             <div class="task-buttons">
                 if is_playing && !page.embedded && challenge.allowed.contains(&Kind::Members) {
-                    { for MEMBER_COMMANDS.map(|command| html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }) }
+                    { for MEMBER_COMMANDS.map(|command| command_button(page, command, "")) }
                 }
                 { button("course-again", tour_texts::AGAIN, "quiet-button", Press::TryAgain, onpress) }
                 if !page.embedded {
                     { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Section(Section::Challenge), onpress) }
-                    { button("course-take-over", crate::i18n::OPEN_IN_LAB, "quiet-button", Press::TakeOver, onpress) }
+                    { command_button(page, Command::OpenInLab, "quiet-button") }
                 }
             </div>
         </div>

@@ -1,11 +1,10 @@
 //! The editor, which takes the place of the network, and the buttons that lead out of a proof.
 
-use crate::features::command_button::CommandButton;
+use crate::features::command_button::command_button;
 use crate::features::given::state::Msg;
 use crate::features::given::texts;
 use crate::features::page::Page;
-use crate::features::request::Request;
-use crate::i18n::{HOW_COULD_THEY_ARISE, OPEN_IN_LAB, Text};
+use crate::i18n::{HOW_COULD_THEY_ARISE, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::modes::given::texts::{LOGS, bad_table, verdict, votes};
@@ -75,8 +74,8 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
 pub fn proof_buttons(page: &Page) -> Html {
     html! {
         <div class="scenes">
-            <CommandButton command={Command::BackToTable} facts={page.facts} class="scene strong" onclick={page.on(Request::Command)} />
-            <button type="button" class="button scene" data-command="course-take-over" onclick={page.on(|_: MouseEvent| Request::OpenInLab)}>{ OPEN_IN_LAB.now() }</button>
+            { command_button(page, Command::BackToTable, "scene strong") }
+            { command_button(page, Command::OpenInLab, "scene") }
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! Applies the settings that the user changes.
 
-use crate::features::command_button::CommandButton;
+use crate::features::command_button::command_button;
 use crate::features::page::Page;
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::{Reply, Request};
@@ -73,9 +73,7 @@ pub fn view(
 ) -> Html {
     let cluster = page.lab.cluster();
     let compact = page.layout.compact;
-    let button = |command| {
-        html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }
-    };
+    let button = |command| command_button(page, command, "");
     let more = html! { <>
         <Switch name="narration" label={texts::NARRATE.now()} help={texts::NARRATE_HELP.now()} on={preferences.narration_on}
                 onchange={onpreference.reform(preferences::Msg::Narrate)} />

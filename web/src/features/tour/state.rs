@@ -1,19 +1,19 @@
 //! The tour and the challenges on the page: their buttons and keys.
 
 use crate::browser::window_height;
-use crate::features::command_button::CommandButton;
+use crate::features::command_button::command_button;
 use crate::features::layout::{FullPage, Overlay, StripOf, zoom};
 use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::chapter::switch;
 use crate::features::tour::chapter::{Buttons, chapter_view, tools};
-use crate::features::tour::view as lesson;
 use crate::features::tour::view::Press;
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
 use raft_lab::Lab;
 use raft_lab::LessonPosition;
+use raft_lab::command::Command;
 use raft_lab::modes::challenge;
 use raft_lab::modes::chapter::tour;
 use raft_lab::modes::place::{Place, Step};
@@ -47,12 +47,9 @@ impl Tour {
         let leave = if page.layout.slides {
             leave_slides(page)
         } else {
-            let (name, label) = ("course-take-over", crate::i18n::OPEN_IN_LAB);
-            lesson::button(name, label, "quiet-button", Press::TakeOver, &onpress)
+            command_button(page, Command::OpenInLab, "quiet-button")
         };
-        let tool = |command| {
-            html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }
-        };
+        let tool = |command| command_button(page, command, "");
         let (guide, cluster) = (chapter.guide(), page.lab.cluster());
         let tools = (tools(guide, cluster).into_iter().map(tool))
             .chain([remedy(page, switch(guide, cluster).as_ref())])
@@ -114,7 +111,6 @@ fn handle(press: Press, lab: &mut Lab) -> Option<Request> {
         Press::Chapters if lab.modes().card().is_some() => return Some(Request::Open(Overlay::Card)),
         Press::Chapters => return Some(Request::go_to(FullPage::Chapters)),
         Press::Section(section) => return Some(Request::OpenSection(section)),
-        Press::TakeOver => return Some(Request::OpenInLab),
         Press::CopySolution => return Some(Request::CopyRunLink),
         Press::Glossary(word) => return Some(Request::Open(Overlay::Glossary(word))),
     }

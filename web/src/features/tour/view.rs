@@ -21,8 +21,6 @@ pub enum Press {
     Guess(usize),
     /// Do what the button in the header does.
     Section(Section),
-    /// Keep the run of the chapter or the challenge, and continue with it in the lab.
-    TakeOver,
     /// Open the chapter with the first index, at the step with the second index.
     Chapter(usize, usize),
     /// Leave the chapter, and show how its table of logs could arise.
