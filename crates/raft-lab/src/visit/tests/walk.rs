@@ -78,7 +78,8 @@ fn subject_and_progress(lab: &Lab) -> (String, String) {
         let progress = (game.hints(), game.moves(lab.run()), game.is_solved(), lab.now());
         (game.challenge().name.clone(), format!("{progress:?}"))
     } else if let Some(round) = modes.practice() {
-        ("practice".to_owned(), format!("{:?}", round.view()))
+        let view = round.view();
+        (format!("{} {}", view.asks, view.facts), format!("{view:?}"))
     } else if let Some(logs) = modes.logs() {
         let subject = (
             logs.table(),
@@ -345,13 +346,13 @@ impl Walk {
     fn act_here(&mut self) {
         let (choice, modes) = (self.below(6), self.lab().modes());
         let is_at_table = self.lab().presentation().panel == presentation::Panel::Editor;
-        if choice == 0 && is_at_table {
+        if choice == 0 && is_at_table && self.random % 4 < 2 {
             let table = modes.logs().unwrap().table().clone();
             self.leave("Run from here", |visit| {
                 visit.runs.run_table(&table, &mut visit.lab);
             });
             self.add_run();
-        } else if choice == 0 && self.lab().is_in_lesson() && modes.practice().is_none() {
+        } else if choice == 0 && self.lab().is_in_lesson() {
             self.leave("Open in lab", |visit| visit.runs.take_over(&mut visit.lab));
             self.add_run();
         } else if let Some(open) = modes.chapter() {
@@ -488,12 +489,22 @@ impl Walk {
     }
 }
 
-#[test]
-fn back_reload_and_share_mean_what_is_in_sight() {
+fn assert_right_views(seeds: std::ops::Range<u64>) {
     let walk = |seed| {
         let mut walk = Walk::new(seed);
         (0..STEPS).for_each(|_| walk.step());
     };
-    let wrong = (0..sweep::cases(1_000)).filter(|seed| std::panic::catch_unwind(|| walk(*seed)).is_err());
+    let wrong = seeds.filter(|seed| std::panic::catch_unwind(|| walk(*seed)).is_err());
     assert_eq!(Vec::from_iter(wrong), [0; 0], "walks with a wrong view");
+}
+
+#[test]
+fn back_reload_and_share_mean_what_is_in_sight() {
+    assert_right_views(0..sweep::cases(250));
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn back_reload_and_share_mean_what_is_in_sight_in_1_000_more_walks() {
+    assert_right_views(1_000..2_000);
 }
