@@ -128,15 +128,18 @@ pub fn Menu(props: &MenuProps) -> Html {
         let all = all.clone();
         move |_: MouseEvent| all.set(true)
     };
+    let cluster = html! {
+        if !props.facts.real.replays {
+            <p class="quiet">{ texts::ANOTHER_RUN.now() }</p>
+            <div class="menu-cluster">
+                <Size nodes={props.facts.nodes} onsize={props.onsize.clone()} />
+                <p class="quiet">{ i18n::SEED }{ " " }<code>{ format!("{:x}", props.seed) }</code></p>
+            </div>
+        }
+    };
     html! {
         <Dialog name="menu" title={texts::MENU.now()} onclose={props.onclose.clone()}>
-            if !props.facts.real.replays {
-                <p class="quiet">{ texts::ANOTHER_RUN.now() }</p>
-                <div class="menu-cluster">
-                    <Size nodes={props.facts.nodes} onsize={props.onsize.clone()} />
-                    <p class="quiet">{ i18n::SEED }{ " " }<code>{ format!("{:x}", props.seed) }</code></p>
-                </div>
-            }
+            if !props.compact { { cluster.clone() } }
             <div ref={menu} class="menu" role="menu" aria-label={texts::MENU.now()} data-all={all.then_some("true")} {onkeydown}>
                 { groups }
                 if !*all {
@@ -155,6 +158,8 @@ pub fn Menu(props: &MenuProps) -> Html {
                     </div>
                 }
             </div>
+            // On a phone, the places come first.
+            if props.compact { { cluster } }
         </Dialog>
     }
 }
