@@ -29,6 +29,10 @@ pub(super) const LOSES_DATA: Text = Text::new("loses data", "verliert Daten");
 pub(super) const GETS_STUCK: Text = Text::new("gets stuck", "bleibt stecken");
 pub(super) const WORKS: Text = Text::new("works", "funktioniert");
 pub(super) const BET_WON: Text = Text::new("You win your bet. ", "Du gewinnst deine Wette. ");
+pub(super) const BET_COUNTS: Text = Text::new(
+    "That is as unsafe as lost data, so your bet counts. ",
+    "Das ist so unsicher wie verlorene Daten, deine Wette zählt also. ",
+);
 pub(super) const BET_LOST: Text = Text::new("You lose your bet. ", "Du verlierst deine Wette. ");
 pub(super) const BET_HOLDS: Text = Text::new("Your bet holds so far. ", "Deine Wette hält bisher. ");
 pub(super) const BET_OPEN: Text = Text::new("Your bet is still open. ", "Deine Wette ist noch offen. ");

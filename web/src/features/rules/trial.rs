@@ -253,7 +253,10 @@ impl Trial {
             (_, Outcome::Searching { .. } | Outcome::Failed(_)) => return None,
             (Bet::Works, Outcome::NoFailure { .. }) => texts::BET_HOLDS,
             (Bet::GetsStuck, _) if self.was_stuck => texts::BET_WON,
-            (Bet::LosesData, Outcome::Harmful(strip)) if is_unsafe(strip) => texts::BET_WON,
+            (Bet::LosesData, Outcome::Harmful(strip)) if is_unsafe(strip) => match strip.harm {
+                Some(Harm::LostWrite { .. }) => texts::BET_WON,
+                _ => texts::BET_COUNTS,
+            },
             (Bet::LosesData, _) | (_, Outcome::NoFailure { .. }) => texts::BET_OPEN,
             (Bet::Works | Bet::GetsStuck, Outcome::Harmful(_)) => texts::BET_LOST,
         })
