@@ -51,8 +51,8 @@ pub fn voters(count: u32, all: bool) -> String {
     }
 }
 
-pub fn no_majority(running: u32, group: &str, needed: u32) -> String {
-    let one = running == 1;
+pub fn no_majority(running: u32, voters: u32, group: &str, needed: u32) -> String {
+    let one = running == 1 || voters == 1;
     let run = Text::new(
         if one { "is running" } else { "are running" },
         if one { "läuft" } else { "laufen" },

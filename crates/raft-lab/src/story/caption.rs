@@ -191,7 +191,7 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
         .filter(|node| cluster.running(*node) != Some(Running::Running));
     let possible = others.filter(|node| may_run(cluster, *node)).count();
     let says = if u64::from(running) + (possible as u64) < u64::from(majority) {
-        i18n::no_majority(running, &group, majority)
+        i18n::no_majority(running, voters, &group, majority)
     } else {
         let reach = most_reachable(cluster);
         if reach >= majority {
@@ -242,7 +242,7 @@ mod tests {
         let stopped = |number| Action::Stop { node: NodeId(number) };
         assert_eq!(
             caption_after([stopped(1), stopped(2), stopped(4)]),
-            i18n::no_majority(2, "5 nodes", 3)
+            i18n::no_majority(2, 5, "5 nodes", 3)
         );
     }
 
@@ -251,7 +251,7 @@ mod tests {
         let stopped = |number| Action::Stop { node: NodeId(number) };
         assert_eq!(
             caption_after([Action::AddNode, stopped(1), stopped(2), stopped(4)]),
-            i18n::no_majority(2, "5 voters", 3)
+            i18n::no_majority(2, 5, "5 voters", 3)
         );
     }
 
