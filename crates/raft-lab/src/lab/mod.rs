@@ -185,6 +185,10 @@ impl Lab {
         self.mode().place()
     }
 
+    pub(crate) fn shared_place(&self) -> Option<Place> {
+        self.mode().shared_place()
+    }
+
     /// Returns the visitor's bet, answers or moves in the open lesson.
     pub(crate) fn progress(&self) -> String {
         self.mode().progress(&self.parts)

@@ -250,13 +250,13 @@ impl Mode for Logs {
         }))
     }
 
-    /// The event and the instant at which a run is paused, and the text as it was typed: `41 90000/A: 1 1`.
+    /// The event of the run in sight, its instant if it is paused, and the text as it was typed: `41 90000/A: 1 1`.
     fn progress(&self, parts: &Parts) -> String {
-        let event = parts
-            .history
-            .event()
-            .filter(|_| self.watched.is_some() && !parts.playback.playing());
-        let moment = event.map(|event| format!("{} {}", event.0, parts.history.now().0));
+        let event = parts.history.event().filter(|_| self.watched.is_some());
+        let moment = event.map(|event| match parts.playback.playing() {
+            true => format!("{} plays", event.0),
+            false => format!("{} {}", event.0, parts.history.now().0),
+        });
         let is_stored = self.reading.is_some() && self.text.len() <= STORED_TEXT_BYTES_MAX;
         moment.unwrap_or_default()
             + &if is_stored {
@@ -272,12 +272,12 @@ impl Mode for Logs {
         if let Some(text) = fields.next() {
             self.set_text(parts, text.to_owned());
         }
-        if let Some((Ok(event), Ok(at))) = moment.map(|(event, at)| (event.parse(), at.parse())) {
+        if let Some((Ok(event), at)) = moment.map(|(event, at)| (event.parse(), at.parse().ok())) {
             parts.history.run_mut().seek_event(EventId(event));
-            if parts.history.now() < Instant(at) {
-                parts.history.seek(Instant(at));
+            if let Some(at) = at.map(Instant).filter(|at| parts.history.now() < *at) {
+                parts.history.seek(at);
             }
-            parts.playback.play(false);
+            parts.playback.play(at.is_none());
         }
     }
 }

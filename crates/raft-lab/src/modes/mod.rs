@@ -123,6 +123,11 @@ pub(crate) trait Mode {
         None
     }
 
+    /// Returns the place that shows the same to somebody who lacks the visitor's progress.
+    fn shared_place(&self) -> Option<Place> {
+        self.place()
+    }
+
     /// Returns the visitor's bet, answers or moves at that place. The text must not change with every frame.
     fn progress(&self, _: &Parts) -> String {
         String::new()

@@ -316,6 +316,10 @@ impl Mode for Round {
         Some(Place::Listed(self.plan.address()))
     }
 
+    fn shared_place(&self) -> Option<Place> {
+        Some(Place::Listed(self.plan.beginning_with(self.number()).address()))
+    }
+
     /// The marks, and the answer in sight: `++-/3`.
     fn progress(&self, _: &Parts) -> String {
         let marks = String::from_iter(

@@ -4,7 +4,7 @@ use crate::i18n::{self, Text};
 use crate::modes::place::Place;
 use crate::narration::notices::{Notice, Offer};
 use crate::visit::layout::{FullPage, StripOf};
-use crate::visit::route::STRIP_SUFFIX;
+use crate::visit::route::{Route, STRIP_SUFFIX};
 use crate::visit::{Visit, texts};
 use raft_lessons::LessonLink;
 use raft_sim::Recording;
@@ -73,7 +73,10 @@ impl Visit {
             (Subject::Address(_), Some(Place::Lesson(lesson))) if route.full_page.is_none() => lesson
                 .to_fragment()
                 .map_err(|error| Notice::error(&error.to_string())),
-            (Subject::Address(_), _) => Ok(route.fragment()),
+            (Subject::Address(_), _) => {
+                let place = self.lab.shared_place();
+                Ok(Route { place, ..route }.fragment())
+            }
             (Subject::Trace, _) => Err(Notice::new(subject.opens(), &[])),
         }
     }

@@ -237,3 +237,33 @@ fn embedded_page_adds_no_entries_and_opens_logs_as_a_run() {
     );
     assert_eq!(lab.cluster().now(), Instant::ZERO);
 }
+
+#[test]
+fn reload_continues_a_proof_that_plays() {
+    let mut tab = Tab::open("", "logs/1,1/1/1&election=1");
+    let start = tab.visit.lab.event();
+    tab.change(|visit| (0..40).for_each(|_| visit.lab.frame(100_000)));
+    let event = tab.visit.lab.event();
+    assert!(event != start && tab.visit.lab.playing());
+    tab.reload();
+    assert_eq!((tab.visit.lab.event(), tab.visit.lab.playing()), (event, true));
+}
+
+#[test]
+fn link_to_a_round_begins_with_the_question_in_sight() {
+    let question = |visit: &Visit| {
+        let view = visit.lab.modes().practice().unwrap().view();
+        (view.asks, view.facts, visit.lab.cluster().fingerprint())
+    };
+    let mut tab = Tab::open("", "practice/2a/vote");
+    for _ in 0..3 {
+        tab.change(|visit| {
+            visit.lab.guess(1);
+            visit.lab.go_on();
+        });
+        let friend = Tab::open("", &tab.visit.link(tab.visit.subject(None)).unwrap());
+        assert_eq!(question(&friend.visit), question(&tab.visit));
+        assert_eq!(friend.visit.lab.progress(), "/");
+        tab = friend;
+    }
+}

@@ -132,8 +132,8 @@ pub(super) const OPENS_CHALLENGE: Text = Text::new(
     "Er öffnet diese Aufgabe, ohne deine Züge.",
 );
 pub(super) const OPENS_QUESTIONS: Text = Text::new(
-    "It opens the same questions, without your answers.",
-    "Er öffnet dieselben Fragen, ohne deine Antworten.",
+    "It opens the same questions without your answers, the one in sight first.",
+    "Er öffnet dieselben Fragen ohne deine Antworten, die sichtbare zuerst.",
 );
 pub(super) const OPENS_TABLE: Text = Text::new("It opens these logs.", "Er öffnet diese Logs.");
 pub(super) const OPENS_ANSWER: Text = Text::new("It opens this answer.", "Er öffnet diese Antwort.");

@@ -7,6 +7,7 @@ use raft_sim::sort_few;
 
 /// In this many questions of a round, a common wrong rule gives another answer than the right one.
 const TRAPS: usize = 7;
+const FIRST_QUESTION: &str = "&question=";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -60,6 +61,8 @@ impl Kinds {
 pub struct Plan {
     pub seed: u64,
     pub kinds: Kinds,
+    /// The question that is asked first, from 0. Those before it come last.
+    first: usize,
 }
 
 impl Plan {
@@ -70,12 +73,20 @@ impl Plan {
         Self {
             seed: random & 0xffff,
             kinds,
+            first: 0,
         }
     }
 
-    /// Reads `practice/SEED`, or `practice/SEED/vote,commit`.
+    /// Returns the same questions, beginning with this one.
+    pub(super) const fn beginning_with(self, number: usize) -> Self {
+        let first = (self.first + number) % Self::QUESTIONS;
+        Self { first, ..self }
+    }
+
+    /// Reads `practice/SEED` or `practice/SEED/vote,commit`. `&question=4` may follow.
     pub fn from_address(fragment: &str) -> Option<Self> {
         let rest = fragment.strip_prefix("practice/")?;
+        let (rest, first) = rest.split_once(FIRST_QUESTION).unwrap_or((rest, "1"));
         let (seed, names) = rest.split_once('/').unwrap_or((rest, ""));
         let mut kinds = if names.is_empty() { Kinds::ALL } else { Kinds::NONE };
         for name in names.split_terminator(',') {
@@ -84,14 +95,19 @@ impl Plan {
         Some(Self {
             seed: u64::from_str_radix(seed, 16).ok()?,
             kinds,
+            first: (first.parse::<usize>().ok()?.checked_sub(1)).filter(|first| *first < Self::QUESTIONS)?,
         })
     }
 
     pub fn address(self) -> String {
         let names: Vec<_> = self.kinds.iter().map(Kind::name).collect();
-        match self.kinds {
+        let round = match self.kinds {
             Kinds::ALL => format!("practice/{:x}", self.seed),
             _ => format!("practice/{:x}/{}", self.seed, names.join(",")),
+        };
+        match self.first {
+            0 => round,
+            first => format!("{round}{FIRST_QUESTION}{}", first + 1),
         }
     }
 
@@ -104,14 +120,15 @@ impl Plan {
             ],
             some => some.iter().collect(),
         };
-        kinds[number % kinds.len()]
+        kinds[self.beginning_with(number).first % kinds.len()]
     }
 
     pub(super) fn question(self, number: usize) -> Question {
+        let (kind, number) = (self.kind(number), self.beginning_with(number).first);
         let mut rng = Rng(self.seed);
         let mut order: Vec<_> = (0..Self::QUESTIONS).map(|number| (rng.next(), number)).collect();
         // Its own numbers must not be a part of another question's sequence.
-        let (own_seed, kind) = (mix(order[number].0, 2), self.kind(number));
+        let own_seed = mix(order[number].0, 2);
         sort_few(&mut order, |(key, _)| *key);
         let mut rng = Rng(own_seed);
         let is_trap = order[..TRAPS].iter().any(|(_, trap)| *trap == number);

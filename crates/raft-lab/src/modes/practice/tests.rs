@@ -188,7 +188,7 @@ fn reload_keeps_the_round_at_every_step() {
         assert_eq!(reloaded.cluster().fingerprint(), lab.cluster().fingerprint());
     }
     let kinds = round(&lab).view().missed;
-    let lab = lab_with(&Plan { seed: 1, kinds }.address(), "no/progress/at all");
+    let lab = lab_with(&Plan::new(kinds, 1).address(), "no/progress/at all");
     let plan = Plan::from_address(&lab.place().unwrap().fragment()).unwrap();
     assert!(![Kinds::NONE, Kinds::ALL].contains(&kinds) && plan.kinds == kinds);
     assert!((0..Plan::QUESTIONS).all(|number| kinds.with(plan.kind(number)) == kinds));
@@ -212,6 +212,8 @@ fn question_stays_as_it_is_until_it_is_answered() {
         "practice/",
         "practice/xyz",
         "practice/1/votes",
+        "practice/1&question=0",
+        "practice/1&question=11",
         "practice/1/vote,,safe",
     ] {
         assert_eq!(Plan::from_address(address), None, "{address}");
