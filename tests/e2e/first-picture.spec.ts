@@ -46,8 +46,14 @@ for (let number = 0; number < 40; number++) {
     expect(before).toHaveLength(3 * 26);
     expect(Math.min(...left), "the first timer runs down, and waits short of empty").toBeGreaterThan(0);
     expect(left[0]).toBeLessThan(atStart[0]);
+    const drawn = page.evaluate(() => new Promise((done) => {
+      const picture = document.querySelector("[data-starting]")!;
+      const look = () => picture.isConnected || done(document.querySelectorAll("[data-node][data-ticks][transform]").length);
+      new MutationObserver(look).observe(picture.parentNode!, { childList: true });
+    }));
+    await texts(page);
     release();
-    await lab.node("E").waitFor();
+    expect(await drawn, "nodes with a timer at the moment at which the picture goes").toBe(5);
     await settle(page);
     expect(await texts(page)).toEqual(said);
     const moved = (await positions(page)).map((value, index) => Math.round(Math.abs(value - before[index])));

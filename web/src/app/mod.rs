@@ -259,7 +259,7 @@ impl Component for App {
         }
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
         if self.listeners.stage_size.is_none()
             && let Some(host) = self.controls.pointer.host.cast::<Element>()
         {
@@ -283,6 +283,9 @@ impl Component for App {
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }
         self.paint(true);
+        if is_first {
+            first_picture::remove();
+        }
         self.frames
             .head
             .update_aria(self.visit.lab.now(), self.visit.lab.end());

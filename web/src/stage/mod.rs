@@ -438,9 +438,7 @@ impl Stage {
                     selection == Some(Selection::Node(mark.id)),
                     pace == Pace::Slow,
                 );
-                if arcs {
-                    shapes.paint_timer(mark.timer);
-                }
+                shapes.paint_timer(mark.timer, arcs);
             }
         }
         let sends = |id| {

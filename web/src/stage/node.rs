@@ -430,7 +430,10 @@ impl NodeSvg {
 
     /// Draws the remaining part of the election timeout as an arc. It begins as a full circle, and disappears
     /// clockwise, starting at 12 o'clock. `timer` is the elapsed part, from 0 to 1.
-    pub(crate) fn paint_timer(&mut self, timer: Option<f64>) {
+    pub(crate) fn paint_timer(&mut self, timer: Option<f64>, is_due: bool) {
+        if !is_due && self.arc.last().is_some() {
+            return;
+        }
         #[allow(
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,

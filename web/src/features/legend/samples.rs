@@ -129,7 +129,7 @@ fn node(svg: &Element, x: f64, mark: &NodeMark) {
     let layout = Layout::sample(16.0);
     shape.place(&layout, &layout.nodes[0]);
     shape.paint(mark, false, false);
-    shape.paint_timer(mark.timer);
+    shape.paint_timer(mark.timer, true);
 }
 
 fn terms(svg: &Element) {

@@ -5,16 +5,22 @@ use crate::features::request::{Reply, Request};
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_sim::{Action, Instant, NodeId, letter};
+use web_sys::Element;
 
-/// Removes the picture. If it has shown the run in the lab, continues at its time, and carries out the clicks on it.
+fn picture() -> Option<Element> {
+    window().document()?.query_selector("[data-starting]").ok()?
+}
+
+/// Must be called once the stage is drawn. The browser may show a frame before that.
+pub fn remove() {
+    picture().inspect(Element::remove);
+}
+
+/// If the picture has shown the run in the lab, continues at its time, and carries out the clicks on it.
 pub fn take_over(lab: &mut Lab) -> Reply {
-    let Some(picture) = window()
-        .document()
-        .and_then(|document| document.query_selector("[data-starting]").ok()?)
-    else {
+    let Some(picture) = picture() else {
         return Reply::NOTHING;
     };
-    picture.remove();
     let number = |name| picture.get_attribute(name)?.parse::<u64>().ok();
     let time = number("data-now").zip(number("data-elapsed"));
     let Some((now, elapsed_millis)) = time.filter(|_| lab.invitations().sentence == Some(1)) else {

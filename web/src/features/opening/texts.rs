@@ -8,8 +8,8 @@ use raft_lab::say;
 use raft_sim::{Action, letter};
 
 pub const HEADLINE: Text = Text::new(
-    "Five computers agree on one log, even when some of them fail.",
-    "Fünf Computer einigen sich auf ein Log, auch wenn einige ausfallen.",
+    "Five computers agree on one\u{a0}log, even when some of them fail.",
+    "Fünf Computer einigen sich auf ein\u{a0}Log, auch wenn einige ausfallen.",
 );
 pub const THIS_IS_RAFT: Text = Text::new(
     "This is Raft, running for real in your browser.",
