@@ -274,7 +274,11 @@ impl Layout {
     /// The place of the first client, or of the second if it is shown.
     pub fn client_place(&self, is_second: bool) -> ClientPlace {
         let body = self.client_body();
-        let corner = Point::new(body.right - GAP / 2.0, body.bottom - GAP);
+        // From the box's side, the line would run under the command field.
+        let corner = match self.form {
+            Some(_) => Point::new(body.right - self.client_radius, body.bottom),
+            None => Point::new(body.right - GAP / 2.0, body.bottom - GAP),
+        };
         self.second_client.filter(|_| is_second).unwrap_or(ClientPlace {
             body,
             label: self.client.label,

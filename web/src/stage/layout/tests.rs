@@ -121,7 +121,7 @@ fn layout_of_a_stage_of_size_zero_has_finite_positions() {
 }
 
 #[test]
-fn line_of_the_client_goes_around_the_other_nodes() {
+fn line_of_the_client_goes_around_the_command_field_and_the_other_nodes() {
     for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE] {
         for groups in [vec![], vec![vec![0, 1], vec![2, 3, 4]]] {
             let layout = layout(5, window, &groups);
@@ -129,6 +129,8 @@ fn line_of_the_client_goes_around_the_other_nodes() {
                 layout.client_place(false).port,
                 layout.nodes.iter().map(|node| node.centre),
             );
+            let corner = layout.client_place(false).corner;
+            assert!(layout.form.is_none_or(|form| corner.y.min(port.y) >= form.bottom));
             for end in centres.clone() {
                 let bend = layout.client_bend(port, end).unwrap_or(port);
                 for other in centres.clone().filter(|other| *other != end) {
