@@ -96,6 +96,8 @@ test("a heartbeat does not catch a click on its link while time is paused", asyn
   await expect(page.locator("[data-standing]")).toContainText("Time is paused");
   const heartbeat = page.locator('[data-message][aria-label^="heartbeat"]').first();
   const { x, y } = await heartbeat.evaluate((message: SVGGElement) => new DOMPoint().matrixTransform(message.getScreenCTM()!).toJSON());
+  await page.mouse.move(x, y);
+  await expect(page.locator("[data-hint]")).toHaveText(/^Heartbeat .*from .* Click to cut/);
   await page.mouse.click(x, y);
   await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(1);
   await expect(lab.actions()).toHaveCount(0);

@@ -167,15 +167,19 @@ pub fn show_nearest(element: &Element) {
 
 /// Returns all elements in `root` that match a selector, and the position of the focused one.
 pub fn focused_among(root: &Element, selector: &str) -> (Vec<Element>, Option<usize>) {
-    let found = root.query_selector_all(selector).ok();
-    let all: Vec<Element> = (0..found.as_ref().map_or(0, NodeList::length))
-        .filter_map(|at| found.as_ref()?.item(at)?.dyn_into().ok())
-        .collect();
+    let all = select_all(root, selector);
     let focused = root
         .owner_document()
         .and_then(|document| document.active_element());
     let at = focused.and_then(|focused| all.iter().position(|element| *element == focused));
     (all, at)
+}
+
+pub fn select_all(root: &Element, selector: &str) -> Vec<Element> {
+    let found = root.query_selector_all(selector).ok();
+    (0..found.as_ref().map_or(0, NodeList::length))
+        .filter_map(|at| found.as_ref()?.item(at)?.dyn_into().ok())
+        .collect()
 }
 
 /// Removes the focus from a disabled control. In Firefox, such a control would otherwise receive all keys,

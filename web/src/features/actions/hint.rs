@@ -8,7 +8,9 @@ use crate::stage::pointer::{Target, hit_test};
 use crate::stage::svg::set_flag;
 use crate::ui::geometry::Point;
 use crate::ui::keys::target;
+use crate::ui::widgets::select_all;
 use raft_lab::Selection;
+use raft_lab::format::with_capital;
 use raft_sim::{NodeId, node_name};
 use web_sys::{Element, Event, HtmlElement, PointerEvent};
 use yew::prelude::*;
@@ -47,12 +49,13 @@ fn hint_text(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
 pub fn Hints(props: &HintsProps) -> Html {
     let hint = use_node_ref();
     let at = use_state_eq(|| None::<(Target, Point)>);
+    let message = use_state_eq(|| None::<String>);
     let clicked = use_state_eq(|| storage::read(CLICKED_KEY).as_deref() == Some("yes"));
     {
-        let (at, clicked) = (at.clone(), clicked.clone());
+        let (at, message, clicked) = (at.clone(), message.setter(), clicked.clone());
         use_effect_with((), move |()| {
             let host = stage();
-            let listeners = host.map(|host| listen(&host, &at.setter(), &clicked.setter()));
+            let listeners = host.map(|host| listen(&host, &at.setter(), message, &clicked.setter()));
             move || drop(listeners)
         });
     }
@@ -72,7 +75,7 @@ pub fn Hints(props: &HintsProps) -> Html {
     {
         let hint = hint.clone();
         // Place the hint after rendering, because its position depends on the width of its text.
-        use_effect_with((*at, text.clone()), move |(at, _)| {
+        use_effect_with((*at, text.clone(), (*message).clone()), move |(at, ..)| {
             if let (Some(hint), Some((_, point))) = (hint.cast::<HtmlElement>(), *at) {
                 place_beside(&hint, point);
             }
@@ -80,7 +83,7 @@ pub fn Hints(props: &HintsProps) -> Html {
     }
     html! {
         <>
-            if let Some(text) = text { <p ref={hint} class="hint" aria-hidden="true" data-hint="">{ text }</p> }
+            if let Some(text) = text { <p ref={hint} class="hint" aria-hidden="true" data-hint="">{ for message.iter().map(|message| with_capital(message) + ". ") }{ text }</p> }
             if props.first && props.can_cut && !*clicked {
                 <p class="first-click" data-first-click="">
                     { if props.compact { texts::FIRST_TAP } else { texts::FIRST_CLICK }.now() }
@@ -96,9 +99,21 @@ fn stage() -> Option<Element> {
     window().document()?.query_selector("#stage").ok()?
 }
 
+/// Returns the name of the paused heartbeat at a point in the window. It leaves clicks to its link.
+fn dot_at(stage: &Element, point: Point) -> Option<String> {
+    let dots = select_all(stage, "[data-playing='false'] .message:is(.heartbeat, .commit)");
+    let is_hit = |dot: &Element| {
+        let bounds = dot.get_bounding_client_rect();
+        (bounds.left()..bounds.right()).contains(&point.x)
+            && (bounds.top()..bounds.bottom()).contains(&point.y)
+    };
+    dots.into_iter().find(is_hit)?.get_attribute("aria-label")
+}
+
 fn listen(
     stage: &Element,
     at: &UseStateSetter<Option<(Target, Point)>>,
+    message: UseStateSetter<Option<String>>,
     clicked: &UseStateSetter<bool>,
 ) -> (Listener<PointerEvent>, [Listener<Event>; 4]) {
     // Marks the link that a click would cut, and shows its hint at a point in the window.
@@ -118,11 +133,12 @@ fn listen(
         }
     };
     let moved = {
-        let show = show.clone();
+        let (show, root) = (show.clone(), stage.clone());
         Listener::new(stage, "pointermove", move |event: PointerEvent| {
             let point = Point::new(event.client_x().into(), event.client_y().into());
             // A finger cannot hover.
             let over = target(&event).filter(|_| event.pointer_type() != "touch" && event.buttons() == 0);
+            message.set(dot_at(&root, point));
             show(over.map(|over| hit_test(&over, point)), point);
         })
     };
