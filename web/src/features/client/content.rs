@@ -11,7 +11,6 @@ use raft_lab::story::silence::texts as lab_texts;
 use raft_lab::story::silence::{self, silent};
 use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Observed, SubmissionId, SubmissionState, SubmissionView, node_name};
-use std::cmp::Ordering;
 
 /// Maximum number of commands listed.
 const LISTED_COMMANDS_MAX: usize = 50;
@@ -29,8 +28,6 @@ pub struct Submission {
     pub mood: Mood,
     /// For an answered read, the reason why the node was allowed to answer it.
     pub how: Option<String>,
-    /// True if the client's label on the stage shows a routine write, and not this command.
-    pub is_below_write: bool,
 }
 
 /// Success or failure of a command, which determines its color.
@@ -55,23 +52,14 @@ impl Mood {
     }
 }
 
-/// The latest command that is no routine write, unless the routine writes have begun since.
+/// The latest command that is no routine write, until it has its answer and a routine write has followed.
 pub fn last_typed(cluster: &Cluster) -> Option<Submission> {
     let is_typed =
         |one: &SubmissionView<'_>| !cluster.is_routine(one.id) && Some(one.id) != cluster.second_client();
     let typed = cluster.submissions().filter(is_typed).last()?;
-    let has_routine = |side: Ordering| {
-        (cluster.submissions()).any(|one| one.id.cmp(&typed.id) == side && cluster.is_routine(one.id))
-    };
-    let mut row = row(cluster, &typed);
-    if typed.state.is_settled() && has_routine(Ordering::Greater) {
-        // The client remembers only its latest submissions, so the first of them may have had others before it.
-        let is_during_writes =
-            has_routine(Ordering::Less) || cluster.is_routine(SubmissionId(typed.id.0 - 1));
-        (row.brief, row.is_below_write) = (texts::earlier(&row.brief), true);
-        return is_during_writes.then_some(row);
-    }
-    Some(row)
+    let is_outdated = typed.state.is_settled()
+        && (cluster.submissions()).any(|one| one.id > typed.id && cluster.is_routine(one.id));
+    (!is_outdated).then(|| row(cluster, &typed))
 }
 
 /// The latest commands of the client, newest first. A routine write is listed only while it is the newest.
@@ -106,7 +94,6 @@ fn row(cluster: &Cluster, submission: &SubmissionView<'_>) -> Submission {
         state,
         mood,
         how: None,
-        is_below_write: false,
     }
 }
 
@@ -183,7 +170,7 @@ mod tests {
     use raft_sim::{Action, Instant, NodeId, Settings};
 
     #[test]
-    fn answer_to_a_typed_command_outlasts_routine_writes() {
+    fn answer_to_a_typed_command_stays_in_the_list_but_leaves_the_stage() {
         for (command, mood) in [("set x 1", Mood::Good), ("cas x 5 7", Mood::Bad)] {
             let mut cluster = Cluster::new(Settings::plain().for_traffic(), 7).unwrap();
             cluster.act(START_WRITING).unwrap();
@@ -197,12 +184,11 @@ mod tests {
                 .unwrap();
             // About 30 writes. The simulator remembers the last 64 commands.
             cluster.run_until(Instant(5_000_000));
-            let last = last_typed(&cluster).unwrap();
-            assert_eq!((last.command.as_str(), last.mood), (command, mood));
-            assert!(last.brief.starts_with("earlier"), "{}", last.brief);
+            assert_eq!(last_typed(&cluster), None);
+            let listed = submissions(&cluster);
             assert_eq!(
-                Vec::from_iter(submissions(&cluster)[1..].iter().map(|one| one.id)),
-                [last.id]
+                Vec::from_iter(listed[1..].iter().map(|one| (one.command.as_str(), one.mood))),
+                [(command, mood)]
             );
         }
     }

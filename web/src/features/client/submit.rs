@@ -75,7 +75,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                 </select>
             </div>
             if let Some(last) = &props.last {
-                <p class="submission" data-below-write={last.is_below_write.then_some("")} data-submission={last.id.0.to_string()} data-mood={last.mood.name()}>
+                <p class="submission" data-submission={last.id.0.to_string()} data-mood={last.mood.name()}>
                     <span class="unseen">{ &last.command }{ ": " }{ &last.state }</span>
                     <span class="submission-state" aria-hidden="true">{ &last.brief }</span>
                 </p>

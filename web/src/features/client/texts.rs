@@ -34,12 +34,6 @@ pub fn committed(answer: &str) -> String {
     say!("committed: {answer}", "committet: {answer}")
 }
 
-pub fn earlier(state: &str) -> String {
-    // A line must not end between a key and its value.
-    let state = state.replace(" = ", "\u{a0}=\u{a0}");
-    say!("earlier, {state}", "vorhin {state}")
-}
-
 pub fn read_by_round(node: Letter) -> String {
     say!(
         "a majority confirmed that {node} is still leader",
