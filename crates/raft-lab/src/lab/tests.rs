@@ -191,3 +191,28 @@ fn jump_to_a_missing_event_shows_an_error_and_keeps_the_time() {
     lab.seek_event(EventId(20));
     assert!(lab.notice().is_none() && lab.now() < now);
 }
+
+#[test]
+fn notice_goes_once_it_could_be_read_while_the_run_plays_but_an_error_stays() {
+    let seconds_shown = |show: fn(&mut Lab)| {
+        let mut lab = lab();
+        show(&mut lab);
+        let frames = (0..300).take_while(|_| {
+            lab.frame(100_000);
+            lab.notice().is_some()
+        });
+        frames.count().div_ceil(10)
+    };
+    assert_eq!(seconds_shown(|lab| lab.notify("Done.")), 10);
+    assert_eq!(
+        seconds_shown(|lab| lab.offer("Kept.", &[Offer::PreviousBranch])),
+        20
+    );
+    assert_eq!(seconds_shown(|lab| lab.offer("Not saved.", &[Offer::Save])), 30);
+    assert_eq!(seconds_shown(|lab| lab.show_error("Unreadable.")), 30);
+    let pause = |lab: &mut Lab| {
+        lab.play(false);
+        lab.notify("Done.");
+    };
+    assert_eq!(seconds_shown(pause), 30);
+}

@@ -16,6 +16,7 @@ impl Lab {
     pub fn frame(&mut self, wall_micros: u64) {
         self.change(|parts, modes| {
             if let Some(frame) = parts.playback.tick(wall_micros) {
+                parts.narration.age_notice(frame.wall_micros);
                 modes.current_mut(&parts.history).play(parts, frame);
             }
         });

@@ -20,6 +20,8 @@ pub struct Narration {
     notice: Option<Notice>,
     /// `true` if the notice belongs to the change in progress, so that it outlasts a change of the run.
     is_notice_new: bool,
+    /// The wall time for which the run has played below the notice.
+    notice_age_micros: u64,
     feed: Feed,
     feed_details: bool,
     /// The number of clicks on "Earlier".
@@ -103,7 +105,7 @@ impl Narration {
 
     /// Returns the notice that was shown before.
     pub(crate) fn set_notice(&mut self, notice: Option<Notice>) -> Option<Notice> {
-        self.is_notice_new = true;
+        (self.is_notice_new, self.notice_age_micros) = (true, 0);
         std::mem::replace(&mut self.notice, notice)
     }
 
@@ -113,6 +115,15 @@ impl Narration {
 
     pub(crate) fn show_error(&mut self, text: impl AsRef<str>) {
         self.set_notice(Some(Notice::error(text.as_ref())));
+    }
+
+    pub(crate) fn age_notice(&mut self, wall_micros: u64) {
+        self.notice_age_micros = self.notice_age_micros.saturating_add(wall_micros);
+        (self.notice).take_if(|notice| {
+            notice
+                .shown_micros()
+                .is_some_and(|shown| shown <= self.notice_age_micros)
+        });
     }
 
     pub(crate) fn dismiss(&mut self) {

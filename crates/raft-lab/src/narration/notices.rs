@@ -2,7 +2,10 @@
 
 use crate::format::sentence;
 
-/// A notice stays until the user closes it or does something else.
+/// The wall time for which the run plays below a notice. One with buttons stays twice as long.
+const SHOWN_MICROS: u64 = 10_000_000;
+
+/// A notice stays until the user closes it or does something else, or until it could be read while the run plays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     pub text: String,
@@ -30,6 +33,16 @@ impl Notice {
             text: text.into(),
             offers,
             is_error: false,
+        }
+    }
+
+    /// Returns `None` if the user must not miss it.
+    pub(super) fn shown_micros(&self) -> Option<u64> {
+        match self.offers {
+            _ if self.is_error => None,
+            [Offer::RecentRuns | Offer::Save | Offer::UpdatePage] => None,
+            [] => Some(SHOWN_MICROS),
+            _ => Some(2 * SHOWN_MICROS),
         }
     }
 
