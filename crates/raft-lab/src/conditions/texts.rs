@@ -109,11 +109,6 @@ pub(crate) const fn rule_name(rule: Rule) -> Text {
     }
 }
 
-pub const RULES_SWITCHED: Text = Text::new(
-    "For cut links, this page has switched pre-vote on and check-quorum off.",
-    "Für getrennte Verbindungen ist jetzt die Vorabstimmung an und Check-Quorum aus.",
-);
-
 pub(crate) const SWITCHES_ON_AGAIN: Text = Text::new(
     "Your rule starts a new run, with all switches on again.",
     "Deine Regel beginnt einen neuen Lauf, in dem alle Schalter wieder an sind.",

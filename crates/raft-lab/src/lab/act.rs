@@ -1,6 +1,5 @@
 //! Performs the user's actions on the cluster.
 
-use crate::conditions::texts::RULES_SWITCHED;
 use crate::history::WallLine;
 use crate::i18n;
 use crate::lab::Lab;
@@ -28,8 +27,6 @@ impl Lab {
             self.notify(why);
             return false;
         }
-        // The opening says this in its own place.
-        let tells_rules = !self.modes.opening.is_newcomer();
         self.change(|parts, modes| {
             let mode = modes.current_mut(&parts.history);
             if let Some(is_done) = mode.intercept(parts, &action) {
@@ -42,9 +39,6 @@ impl Lab {
             };
             narration.credit_user(history.cluster().journal().get(acted.event));
             narration.dismiss();
-            if acted.has_switched_rules && tells_rules {
-                narration.notify(RULES_SWITCHED, &[]);
-            }
             // In a lesson, going back to try again is normal.
             if let Some(left) = acted.left_branch.filter(|_| !history.is_in_lesson()) {
                 let branches = history.branches();

@@ -39,12 +39,12 @@ pub fn head(page: &Page, invitations: &Invitations, notices: Html) -> Html {
         .is_some_and(|number| number < CLIENT_SENTENCE);
     let has_headline = invitations.sentence.is_some();
     html! {
-        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")} data-before-client={is_before_client.then_some("")}>
+        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")} data-numbered={has_headline.then_some("")} data-before-client={is_before_client.then_some("")}>
             <div class="opening-title">
                 <h2 class={(!has_headline).then_some("unseen")} data-headline="">{ texts::HEADLINE.now() }</h2>
                 if let Some(sign) = invitations.sign {
                     <p class="opening-sign" data-sign="">{ sign.now() }</p>
-                } else {
+                } else if is_before_first_fault(invitations) {
                     <p><span>{ texts::THIS_IS_RAFT.now() }</span>{ " " }<span>{ gestures.now() }</span></p>
                 }
             </div>

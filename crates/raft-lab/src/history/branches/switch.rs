@@ -15,8 +15,6 @@ pub(crate) struct Acted {
     pub(crate) left_branch: Option<BranchId>,
     /// `true` if the action has turned the replay of a real cluster into a simulation.
     pub(crate) has_left_replay: bool,
-    /// `true` if the page has switched pre-vote and check-quorum before this cut.
-    pub(crate) has_switched_rules: bool,
     /// The name of a branch that was deleted to make room.
     pub(crate) evicted: Option<String>,
 }
@@ -41,7 +39,6 @@ impl History {
             before,
             left_branch: stays.then_some(branch),
             has_left_replay,
-            has_switched_rules: self.run.place().actions > before.actions + 1,
             evicted,
         })
     }

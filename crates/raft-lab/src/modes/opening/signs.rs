@@ -1,39 +1,31 @@
 //! Explains each sign of the picture once, when it first matters, unless a sentence of the script has done so.
 
-use crate::conditions::rule::current_settings;
 use crate::modes::opening::script::Step;
 use crate::playback::clock::Speed;
 use crate::topology::islands::is_replicating;
 use raft_sim::{Cluster, MessageKind, Observed, PacketKind};
 
 const SHOWN_MICROS: u64 = 7_000_000;
-/// A board on a laptop folds a log of this length.
-const LONG_LOG: u64 = 9;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
-    /// The page has switched pre-vote and check-quorum.
-    Rules,
     Timers,
     Heartbeats,
     Dashes,
     SlowMotion,
     State,
     Pale,
-    Fold,
 }
 
 impl Sign {
     /// The most urgent first.
-    const ALL: [Self; 8] = [
-        Self::Rules,
+    const ALL: [Self; 6] = [
         Self::Timers,
         Self::Heartbeats,
         Self::Dashes,
         Self::SlowMotion,
         Self::State,
         Self::Pale,
-        Self::Fold,
     ];
 
     /// Returns the sign that the script has explained by the time of this step.
@@ -50,7 +42,6 @@ impl Sign {
     fn matters(self, cluster: &Cluster, speed: Speed) -> bool {
         let leader = || cluster.node(cluster.leader()?);
         match self {
-            Self::Rules => current_settings(cluster).pre_vote,
             Self::Timers => true,
             Self::Heartbeats => {
                 cluster.leader().is_some()
@@ -66,7 +57,6 @@ impl Sign {
                     .filter_map(|node| cluster.entry(node, leader.status.commit));
                 copies.any(|entry| entry.committed_by_leader && !entry.committed)
             }),
-            Self::Fold => leader().is_some_and(|leader| leader.status.last.index.0 >= LONG_LOG),
         }
     }
 }
@@ -90,28 +80,17 @@ impl Signs {
         }
         self.shown = (self.shown).and_then(|(sign, left)| Some((sign, left.checked_sub(wall_micros)?)));
         // A sign that is gone is explained when it returns.
-        let is_stale = |(sign, _): &mut (Sign, u64)| match sign {
-            Sign::Heartbeats => cluster.leader().is_none(),
-            Sign::Rules => !sign.matters(cluster, speed),
-            _ => false,
-        };
+        let is_stale = |(sign, _): &mut (Sign, u64)| *sign == Sign::Heartbeats && cluster.leader().is_none();
         if let Some((sign, _)) = self.shown.take_if(is_stale) {
             self.explained[sign as usize] = false;
         }
         // The script's own sentences get all the attention.
-        if step.is_some() {
+        if step.is_some() || self.shown.is_some() {
             return;
         }
-        let is_due = |sign: &Sign| {
-            (self.shown.is_none() || *sign == Sign::Rules)
-                && !self.explained[*sign as usize]
-                && sign.matters(cluster, speed)
-        };
+        let is_due = |sign: &Sign| !self.explained[*sign as usize] && sign.matters(cluster, speed);
         if let Some(sign) = Sign::ALL.into_iter().find(is_due) {
-            if let Some((interrupted, _)) = self.shown.replace((sign, SHOWN_MICROS)) {
-                self.explained[interrupted as usize] = false;
-            }
-            self.explained[sign as usize] = true;
+            (self.shown, self.explained[sign as usize]) = (Some((sign, SHOWN_MICROS)), true);
         }
     }
 }

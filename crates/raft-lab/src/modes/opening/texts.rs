@@ -166,10 +166,6 @@ pub(super) fn step(step: Step) -> (String, String) {
 
 pub(super) const fn sign(sign: Sign) -> Text {
     match sign {
-        Sign::Rules => Text::new(
-            "For cut links, this page now lets a node first ask the others if it could win (pre-vote), and a cut-off leader stay (no check-quorum).",
-            "Ab jetzt fragt ein Knoten erst die anderen, ob er gewinnen könnte (Vorabstimmung), und ein abgetrennter Leader bleibt (kein Check-Quorum).",
-        ),
         Sign::Timers => Text::new(
             "Each ring is a timer. When it runs out, its node asks for votes.",
             "Jeder Ring ist ein Timer. Läuft er ab, bittet sein Knoten um Stimmen.",
@@ -193,10 +189,6 @@ pub(super) const fn sign(sign: Sign) -> Text {
         Sign::Pale => Text::new(
             "A pale entry is committed, but its node has not heard that yet.",
             "Ein blasser Eintrag ist committet, aber sein Knoten weiß das noch nicht.",
-        ),
-        Sign::Fold => Text::new(
-            "In a long log, one gray cell stands for the older entries.",
-            "In einem langen Log steht eine graue Zelle für die älteren Einträge.",
         ),
     }
 }

@@ -56,9 +56,8 @@ fn first_cut_tells_that_it_switches_rules_and_leaves_a_choice_alone() {
     let rules_after_cut = |mut lab: Lab| {
         lab.toggle_link(NodeId(1), NodeId(2));
         let settings = current_settings(lab.cluster());
-        let is_told = lab
-            .notice()
-            .is_some_and(|notice| notice.text.contains("check-quorum off"));
+        let is_told = (lab.narration().story().iter()).any(|line| line.title().contains("check-quorum off"));
+        assert_eq!(lab.notice(), None);
         (settings.pre_vote, settings.check_quorum, is_told)
     };
     let in_lab = || {

@@ -97,11 +97,11 @@ fn each_sign_is_explained_once_also_after_an_early_click() {
     let early = explained(&mut lab);
     assert_eq!(
         (early.len(), early[0]),
-        (8, texts::sign(Sign::Rules)),
+        (6, texts::sign(Sign::Timers)),
         "{early:#?}"
     );
     let watched = explained(&mut first_visit(Speed::AUTO));
-    let left = [Sign::State, Sign::Pale, Sign::Fold, Sign::Rules].map(texts::sign);
+    let left = [Sign::State, Sign::Pale].map(texts::sign);
     assert!(
         watched.len() == left.len() && left.iter().all(|sign| watched.contains(sign)),
         "{watched:#?}"
