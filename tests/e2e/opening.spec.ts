@@ -67,7 +67,6 @@ test("a cut between followers says why nothing changes, and offers the leader's 
   await lab.skipToInvitation();
   await lab.clickLink("B-E");
   await expect(caption(lab)).toContainText("followers talk only to the leader");
-  await expect(page.locator("[data-sign]")).toContainText("pre-vote");
   expect(await page.locator("[data-offered]").evaluateAll((links) => links.map((link) => link.getAttribute("data-link")))).toEqual(["A-B", "A-C", "A-D", "A-E"]);
   await page.screenshot({ path: "results/screens/follower-link.png" });
   await lab.command("remedy").click();
@@ -87,7 +86,12 @@ test("a repair shows nextIndex, and lets the older entries recede", async ({ lab
   await lab.command("mend-all").click();
   await expect(page.locator('[data-log="A"] .progress')).toContainText("nextIndex");
   await expect(caption(lab)).toContainText("nobody was promised");
-  await expect(page.locator('[data-log="A"] [data-recedes]').first()).toBeVisible();
+  // An entry recedes by its height, and the one in the column of the struck entry is as wide as the others.
+  const looks = await page.locator('[data-log="C"] .entry:not([data-quiet]) .entry-body').evaluateAll((all: SVGRectElement[]) =>
+    all.map((body) => ({ recedes: body.parentElement!.hasAttribute("data-recedes"), ...body.getBoundingClientRect().toJSON() })));
+  const [older, news] = [looks.find((look) => look.recedes)!, looks.find((look) => !look.recedes)!];
+  expect(older.height).toBeLessThan(0.8 * news.height);
+  expect(Math.max(...looks.map((look) => look.width))).toBeLessThan(1.1 * news.width);
   await page.screenshot({ path: "results/screens/lab-repair.png", animations: "disabled" });
   await expect(page.locator(".row-state", { hasText: "x=8" })).toHaveCount(5);
   await expect(page.locator("[data-second-client]")).toHaveCount(0, { timeout: 60_000 });

@@ -115,7 +115,10 @@ impl App {
     pub(super) fn paint(&mut self, updates_clock: bool) {
         let mut scene = Scene::of(&self.visit.lab, self.preferences.motion);
         if !self.visit.layout.is_printing {
-            scene.emphasise(&self.shown.caption.about, &self.visit.lab);
+            scene.emphasise(&self.shown.caption, &self.visit.lab);
+        }
+        if self.shown.invitations.ending.is_some() {
+            scene.calm_down();
         }
         self.stage
             .set_reduced_motion(self.preferences.motion == Motion::Stepped);

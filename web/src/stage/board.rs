@@ -19,7 +19,7 @@ pub(crate) mod table;
 pub mod thumbnail;
 
 use crate::browser;
-use crate::stage::board::columns::Column;
+use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::motion::Slide;
 use crate::stage::board::row::RowSvg;
@@ -31,6 +31,7 @@ use crate::stage::{browser_now, hues};
 use crate::ui::geometry::Rect;
 use raft_lab::Selection;
 use raft_lab::modes::focus::{Focus, Note};
+use raft_lab::story::about::About;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, SortedMap, given};
 use web_sys::Element;
@@ -41,6 +42,8 @@ const HALF_CELL_GAP: f64 = 2.5;
 const PROGRESS_LINE_HEIGHT: f64 = 10.0;
 /// The part of its column that an entry has while the one that it has replaced stands beside it.
 const REPLACEMENT_SHARE: f64 = 0.6;
+/// A cell recedes by getting lower, because a paler one would be another sign. At this height, it still has its text.
+const LOW_CELL_HEIGHT_MIN: f64 = 14.0;
 
 pub(crate) struct BoardSvg {
     group: Element,
@@ -55,6 +58,8 @@ pub(crate) struct BoardSvg {
     notes: Vec<Note>,
     grid: Grid,
     source: LastDrawn<TableCacheKey>,
+    /// What the caption is about, and which signs it leaves out.
+    subject: LastDrawn<(About, [bool; 3])>,
     /// The given logs that are drawn. A fingerprint does not cover them.
     given: Option<given::Table>,
     /// The cell that the Tab key reaches.
@@ -93,6 +98,7 @@ impl BoardSvg {
             notes: Vec::new(),
             grid: Grid::default(),
             source: LastDrawn::nothing(),
+            subject: LastDrawn::nothing(),
             given: None,
             tab_stop: None,
             last_slide: 0.0,
@@ -161,7 +167,13 @@ impl BoardSvg {
             tick,
         );
         let is_same_question = (&scene.answers, scene.followed) == (&self.table.answers, self.table.followed);
-        if cluster.given() != self.given.as_ref() || !is_same_question || scene.about != self.table.about {
+        let hidden = [
+            scene.hides_count,
+            scene.hides_log_checks,
+            scene.repairs.is_empty(),
+        ];
+        let has_other_subject = self.subject.changes_to((scene.about.clone(), hidden));
+        if cluster.given() != self.given.as_ref() || !is_same_question || has_other_subject {
             self.given = cluster.given().cloned();
             self.forget();
         }
@@ -352,8 +364,16 @@ impl Geometry<'_> {
         }
     }
 
+    /// The left and right edge of a column's entries. The right half of a double column is for those that were replaced.
+    fn entry_span(&self, column: &Column) -> (f64, f64) {
+        let is_double = column.kind == Kind::Entry && column.width > columns::WIDE;
+        let (left, right) = self.span(column);
+        let middle = f64::midpoint(left, right) - self.half_gap();
+        (left, if is_double { middle } else { right })
+    }
+
     fn cell(&self, node: NodeId, index: u64) -> Option<Rect> {
-        let (left, right) = self.span(self.column(index)?);
+        let (left, right) = self.entry_span(self.column(index)?);
         Some(Rect {
             left,
             right,
@@ -363,24 +383,28 @@ impl Geometry<'_> {
 
     /// The area of a cell. An entry and the one that it has replaced share a column.
     fn area(&self, node: NodeId, cell: &Cell) -> Option<Rect> {
-        let whole = self.cell(node, cell.index)?;
-        let share = if self.table.has_only_terms || self.column(cell.index)?.width > columns::WIDE {
+        let mut area = self.cell(node, cell.index)?;
+        let end = self.span(self.column(cell.index)?).1;
+        let share = if self.table.has_only_terms {
             0.5
         } else {
             REPLACEMENT_SHARE
         };
-        let split = whole.left + whole.width() * share;
-        let inset = whole.height() * 0.18;
-        Some(match (cell.shares_column, cell.status) {
-            (false, _) => whole,
-            (true, Status::Lost) => {
-                Rect::new(split + 2.0, whole.top + inset, whole.right, whole.bottom - inset)
-            }
-            (true, _) => Rect {
-                right: split,
-                ..whole
-            },
-        })
+        let split = area.left + area.width() * share;
+        let mut is_low = cell.recedes;
+        match (cell.shares_column, cell.status, area.right < end) {
+            (true, Status::Lost, true) => (area.left, area.right) = (end - area.width(), end),
+            (true, Status::Lost, false) => (area.left, is_low) = (split + 2.0, true),
+            (true, _, false) => area.right = split,
+            _ => {}
+        }
+        if is_low {
+            let inset = (area.height() * 0.2)
+                .min((area.height() - LOW_CELL_HEIGHT_MIN) / 2.0)
+                .max(0.0);
+            (area.top, area.bottom) = (area.top + inset, area.bottom - inset);
+        }
+        Some(area)
     }
 
     /// The right edge of the entries up to an index.

@@ -43,6 +43,10 @@ pub struct Scene {
     pub client_side: Option<NodeId>,
     /// What the caption is about. The rest recedes.
     pub about: About,
+    /// True if the copies that would be counted are those of a routine write, and the caption has other news.
+    pub hides_count: bool,
+    /// True if the board leaves out how a leader finds where two logs differ. No caption of the opening tells that.
+    pub hides_log_checks: bool,
     /// The node whose part the user takes.
     pub you: Option<NodeId>,
     /// The two sets of voters that decide together during a membership change.
@@ -251,7 +255,7 @@ impl Scene {
 
     /// Returns true if the caption is about other messages. One that shows an entry stays readable.
     pub(crate) fn recedes(&self, message: &MessageMark) -> bool {
-        if message.entries > 0 {
+        if message.entries > 0 || message.lost.is_some() {
             return false;
         }
         let followers = &self.about.followers;

@@ -7,8 +7,10 @@ use raft_sim::{Index, NodeId};
 pub struct About {
     /// The entries from this index on.
     pub first_entry: Option<Index>,
-    /// The followers whose logs the leader brings up to date.
+    /// The followers whose logs lag, or are brought up to date.
     pub followers: Vec<NodeId>,
+    /// True while the leader sends them what they lack.
+    pub is_catching_up: bool,
     pub is_election: bool,
     /// The leader whose links the sentence suggests cutting.
     pub links_of: Option<NodeId>,

@@ -92,7 +92,7 @@ fn marks((matched, next): (u64, u64), geometry: &Geometry) -> Vec<(&'static str,
         let beyond = if index == 0 { grid.left } else { grid.state };
         geometry
             .column(index)
-            .map_or((beyond, beyond), |column| geometry.span(column))
+            .map_or((beyond, beyond), |column| geometry.entry_span(column))
     };
     let width = |text: &str| count_as_f64(text.len()) * FONT_SIZE * 0.6;
     let room = if grid.has_room_below_cells() {

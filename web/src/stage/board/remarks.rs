@@ -47,7 +47,7 @@ pub(super) fn headings(layer: &Element, geometry: &Geometry) -> Element {
     // One path for all dots, because each element costs time in every frame.
     let mut dots = String::new();
     for column in &geometry.table.columns {
-        let (left, right) = geometry.span(column);
+        let (left, right) = geometry.entry_span(column);
         let (x, from, upto) = (
             f64::midpoint(left, right),
             *column.indices.start(),

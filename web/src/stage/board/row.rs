@@ -99,6 +99,7 @@ impl RowSvg {
                     cell.shares_column,
                     cell.status == Status::Lost,
                     cell.mark,
+                    cell.recedes,
                 )
             };
             if is_new || moved || look(drawn) != look(cell) || drawn.text != cell.text {
@@ -158,6 +159,7 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     set_flag(group, "data-stopped", head.stopped);
     set_flag(group, "data-leads", head.leads);
     set_flag(group, "data-you", head.is_you);
+    set_flag(group, "data-told", head.is_told);
     let whole = Rect::new(grid.area.left, band.top, grid.area.right, band.bottom);
     add_rect(backdrop, "row-light", whole.grown(2.0), 8.0);
     if head.stopped {

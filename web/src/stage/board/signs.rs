@@ -143,6 +143,9 @@ impl CellSvg {
             .serial
             .map_or_else(String::new, |serial| format!("#{serial} "));
         let short_term = serial.clone() + &texts::short_term(cell.term);
+        let is_crowded =
+            count_as_f64(cell.text.chars().count() + short_term.len()) * READABLE_FONT_SIZE * CHAR_WIDTH
+                > room + 6.0;
         let line = |class, y: f64, font, text: &str| {
             add_fitted_text(
                 &self.content,
@@ -158,12 +161,16 @@ impl CellSvg {
                 line("entry-text", 0.0, font, &cell.term.to_string());
             }
             Kind::Gap => line("entry-text", 0.0, font, "\u{2026}"),
-            Kind::Bookkeeping if cell.meaning == Some(Meaning::NoOp) && rect.width() >= NO_OP_SIZE_MIN => {
+            Kind::Bookkeeping
+                if cell.meaning == Some(Meaning::NoOp) && !cell.recedes && rect.width() >= NO_OP_SIZE_MIN =>
+            {
                 self.draw_narrow_no_op(cell, rect);
             }
             Kind::Bookkeeping => line("entry-number", 0.0, font, &cell.term.to_string()),
             Kind::Earlier | Kind::Later => line("entry-text", 0.0, font, &cell.text),
-            Kind::Entry if is_narrow && !two_lines => line("entry-text", 0.0, font, &cell.text),
+            Kind::Entry if (is_narrow || cell.recedes && is_crowded) && !two_lines => {
+                line("entry-text", 0.0, font, &cell.text)
+            }
             Kind::Entry if two_lines => {
                 let is_long = cell.serial.is_some() || cell.term >= 1_000 || is_narrow;
                 let term = if is_long {

@@ -10,7 +10,6 @@ use crate::stage::scene::{Membership, Scene};
 use crate::stage::texts;
 use raft_lab::modes::focus::Focus;
 use raft_lab::modes::proof::Answers;
-use raft_lab::story::about::About;
 use raft_lab::story::entry;
 use raft_lessons::Sign;
 use raft_sim::mutants::off_in;
@@ -46,7 +45,6 @@ pub(crate) struct Table {
     pub(crate) answers: Answers,
     /// The entry whose loss is being played.
     pub(crate) followed: Option<LogId>,
-    pub(crate) about: About,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +65,8 @@ pub(crate) struct RowHeader {
     pub(crate) leads: bool,
     /// True if the user takes this node's part.
     pub(crate) is_you: bool,
+    /// True if the caption is about this log.
+    pub(crate) is_told: bool,
     pub(crate) stopped: bool,
     /// The last index that the snapshot covers, and the last one that was removed from the log for it.
     pub(crate) snapshot: (u64, u64),
@@ -106,7 +106,7 @@ pub(crate) struct Cell {
     /// The whole entry in words.
     pub(crate) title: String,
     pub(crate) mark: Option<Mark>,
-    /// True if the caption is about later entries.
+    /// True if the caption is about other entries.
     pub(crate) recedes: bool,
 }
 
@@ -179,9 +179,7 @@ impl Table {
             .filter_map(|id| cluster.node(id))
             .collect();
         let recent = events::recent(cluster, scene.fade);
-        let comparison = focus
-            .notes
-            .is_empty()
+        let comparison = (focus.notes.is_empty() && !scene.hides_log_checks)
             .then(|| events::comparison(cluster, &nodes, &recent, focus.shows_every_check));
         let comparison = comparison.flatten();
         let lost: Vec<_> = nodes
@@ -279,10 +277,11 @@ impl Table {
             let leader = leader?;
             let is_in_repair =
                 || can_be_repaired(cluster, node) && lag::first_conflict(cluster, node, leader).is_some();
+            let is_catching_up = scene.about.is_catching_up && scene.about.followers.contains(&node.id);
             let is_asked = focus.progress
                 || focus.next_index
                 || [Some(node.id), Some(leader.id)].contains(&viewport.node)
-                || is_free && (scene.about.followers.contains(&node.id) || is_in_repair());
+                || is_free && (is_catching_up || !scene.hides_log_checks && is_in_repair());
             let peer = leader.status.progress.iter().find(|peer| peer.peer == node.id)?;
             is_asked.then_some((peer.matched.0, peer.next.0))
         };
@@ -327,7 +326,7 @@ impl Table {
             columns,
             rows,
             comparison,
-            count: count.flatten().filter(|_| scene.followed.is_none()),
+            count: (count.flatten()).filter(|_| scene.followed.is_none() && !scene.hides_count),
             disks,
             hidden: focus.hidden.clone(),
             progress_signs: match is_free && viewport.node.is_none() {
@@ -337,7 +336,6 @@ impl Table {
             has_only_terms: term_slots.is_some(),
             answers: scene.answers.clone(),
             followed: scene.followed,
-            about: scene.about.clone(),
         }
     }
 
@@ -531,6 +529,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
         term: status.term.0,
         leads: status.role == Role::Leader && !stopped,
         is_you: scene.you == Some(node.id),
+        is_told: scene.about.followers.contains(&node.id),
         stopped,
         snapshot: (status.snapshot.map_or(base, |last| last.index.0.max(base)), base),
         durable: durable(cluster, node).0,
@@ -538,7 +537,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
         state: if stopped || cluster.is_real() {
             Vec::new()
         } else {
-            state(cluster, node)
+            state(cluster, node, scene.about.first_entry.is_some())
         },
         keys: cluster
             .machine(node.id)
@@ -551,7 +550,8 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
     }
 }
 
-fn state(cluster: &Cluster, node: &NodeView) -> Vec<String> {
+/// While the caption `is_about_entry`, the key of the routine writes makes way.
+fn state(cluster: &Cluster, node: &NodeView, is_about_entry: bool) -> Vec<String> {
     let latest = node
         .value
         .as_ref()
@@ -561,7 +561,9 @@ fn state(cluster: &Cluster, node: &NodeView) -> Vec<String> {
         .into_iter()
         .flat_map(raft_sim::kv::Machine::iter);
     let others = all.filter(|pair| Some(*pair) != latest);
-    let pairs = latest.into_iter().chain(others).take(2);
+    let is_shown =
+        |(key, _): &(&str, i64)| !is_about_entry || *key != raft_sim::traffic::KEY || !cluster.is_writing();
+    let pairs = latest.into_iter().chain(others).filter(is_shown).take(2);
     pairs.map(|(key, value)| format!("{key}={value}")).collect()
 }
 
@@ -636,7 +638,8 @@ impl CellSource<'_> {
         };
         Some(Cell {
             mark,
-            recedes: Some(entry.id.index) < self.scene.about.first_entry,
+            recedes: (self.scene.about.first_entry)
+                .is_some_and(|first| entry.id.index < first || meaning.is_some()),
             meaning,
             kind: column.kind,
             unflushed: is_claimed
@@ -676,6 +679,7 @@ impl CellSource<'_> {
         };
         Some(Cell {
             meaning: differs.then_some(Meaning::Differs),
+            recedes: Some(Index(upto)) < self.scene.about.first_entry,
             kind: column.kind,
             mark: self.mark(last.id).filter(|mark| *mark == Mark::Safe),
             title: texts::entries(&texts::range(from, upto)),

@@ -127,6 +127,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
     };
     let head = RowHeader {
         is_you: false,
+        is_told: false,
         node,
         name: letter(node),
         label: None,

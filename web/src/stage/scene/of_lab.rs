@@ -5,11 +5,12 @@ use raft_lab::Lab;
 use raft_lab::modes::drawing::{AbsenceReason, Messages};
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
-use raft_lab::story::about::About;
-use raft_lab::story::caption::has_other_quorum;
+use raft_lab::story::caption::{Caption, has_other_quorum};
 use raft_lab::topology::islands::islands;
 use raft_lab::topology::membership::retired;
-use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, PacketKind, Record, Run, Violation};
+use raft_sim::{
+    Cluster, EventKind, MessageView, Micros, Observed, PacketKind, Record, Run, SubmissionState, Violation,
+};
 
 /// Wall time in which a lost message or an overwritten entry fades out.
 const FADE_MICROS: u64 = 900_000;
@@ -62,10 +63,29 @@ impl Scene {
     }
 
     /// Lets recede what the story's caption is not about. A lesson and a table of logs direct the eye themselves.
-    pub fn emphasise(&mut self, about: &About, lab: &Lab) {
-        if !lab.is_in_lesson() && lab.cluster().given().is_none() {
-            self.about.clone_from(about);
+    pub fn emphasise(&mut self, caption: &Caption, lab: &Lab) {
+        let cluster = lab.cluster();
+        if lab.is_in_lesson() || cluster.given().is_some() {
+            return;
         }
+        self.about.clone_from(&caption.about);
+        // The write on the small side of a split stays in front, beside its rival.
+        let second = cluster.submissions().find_map(|write| match write.state {
+            SubmissionState::Waiting { entry } if Some(write.id) == cluster.second_client() => {
+                Some(entry.index)
+            }
+            _ => None,
+        });
+        self.about.first_entry = self.about.first_entry.into_iter().chain(second).min();
+        let is_write_routine = self.client.is_routine && self.client.wait.is_none() && second.is_none();
+        self.hides_count = is_write_routine && !caption.is_routine;
+        self.hides_log_checks = lab.is_in_opening() && !self.about.is_election;
+    }
+
+    /// Removes what is left of the last fault, for a sentence that is about the whole run.
+    pub fn calm_down(&mut self) {
+        (self.about, self.second_client) = Default::default();
+        self.repairs.clear();
     }
 
     /// The scene of any run, at the speed of the lab.

@@ -40,6 +40,10 @@ pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> 
                 true => cause + ".",
                 false => format!("{cause}. {}.", texts::STILL_A_MAJORITY),
             },
+            about: About {
+                followers: behind,
+                ..About::default()
+            },
             ..Caption::default()
         });
     }

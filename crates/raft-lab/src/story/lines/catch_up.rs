@@ -148,6 +148,7 @@ impl CatchUp {
             fact: Some(Fact::CaughtUp),
             about: About {
                 followers: nodes.clone(),
+                is_catching_up: !self.is_over(),
                 ..About::default()
             },
             ..LineContent::default()
