@@ -44,9 +44,8 @@ async function visit(address, { device, inLab }) {
   const session = await page.context().newCDPSession(page);
   const press = (selector) => (device.hasTouch ? page.tap(selector) : page.click(selector));
   await page.addInitScript(recordFrames);
-  await page.goto(address);
+  await page.goto(address + (inLab ? "?writing=1" : ""));
   await page.locator(LEADER).waitFor();
-  if (inLab) await press('[data-command="show-all"]');
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   await press(LEADER);
   await page.locator('[data-node][data-state="stopped"]').waitFor();
