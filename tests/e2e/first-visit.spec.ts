@@ -130,7 +130,7 @@ test("a visitor who only watched sees the opening again", async ({ lab, page }) 
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
   await loadAfresh(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
-  await expect(page.locator("[data-notice]")).toHaveCount(0);
+  expect(await page.locator("[data-notice]").count()).toBe(0);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
 });
 

@@ -152,7 +152,7 @@ test("the number of nodes in the address takes precedence over a remembered run"
   expect(await editStorage(page, () => localStorage.getItem("raftarium.run")), "the run that leaving has saved").not.toBeNull();
   await lab.open({ nodes: 5 });
   await expect(lab.nodes()).toHaveCount(5);
-  await expect(notice(lab)).toHaveCount(0);
+  expect(await notice(lab).count()).toBe(0);
 });
 
 test("adding and removing nodes leaves no empty branches behind", long, async ({ lab, page }) => {

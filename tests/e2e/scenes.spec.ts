@@ -89,5 +89,5 @@ test("a scene says that it has five nodes, clips no button, and keeps its hint i
   expect(more!.x + more!.width).toBeLessThanOrEqual(Math.min(heal!.x, 640));
   await page.locator('[data-place="challenges"]').click();
   await expect(page).toHaveTitle("Challenges \u2013 Raftarium");
-  await expect(notice(lab)).toHaveCount(0);
+  expect(await notice(lab).count()).toBe(0);
 });

@@ -87,6 +87,9 @@ impl App {
             return false;
         }
         self.frames.last_panels = millis;
+        if self.shown.notice.is_some() && browser::element(".notice:is(:hover, :focus-within)").is_some() {
+            self.visit.lab.change(|parts, _| parts.narration.keep_notice());
+        }
         self.visit.follow();
         let changed = self.refresh();
         if !changed {

@@ -18,7 +18,7 @@ use js_sys::{Object, Promise, Reflect};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{CustomEvent, CustomEventInit, Window};
+use web_sys::{CustomEvent, CustomEventInit, Element, Window};
 
 /// Returns the browser's window. A page always has one.
 pub fn window() -> Window {
@@ -45,13 +45,13 @@ pub fn is_visible() -> bool {
     window().document().is_none_or(|document| !document.hidden())
 }
 
+/// Returns the first element of the page that matches a selector.
+pub fn element(selector: &str) -> Option<Element> {
+    window().document()?.query_selector(selector).ok()?
+}
+
 pub fn has_dialog() -> bool {
-    let document = window().document();
-    document.is_some_and(|document| {
-        document
-            .query_selector("dialog[open]")
-            .is_ok_and(|found| found.is_some())
-    })
+    element("dialog[open]").is_some()
 }
 
 /// Returns `true` if the user prefers reduced motion.

@@ -89,6 +89,7 @@ impl Lab {
             parts.playback.play(false);
             if of_another_core {
                 parts.narration.notify(i18n::OPENED_OF_ANOTHER_CORE, way_back);
+                parts.narration.keep_notice();
             } else if !way_back.is_empty() {
                 parts.narration.notify(i18n::RECORDING_OPENED, way_back);
             }

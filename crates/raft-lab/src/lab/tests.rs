@@ -210,6 +210,8 @@ fn notice_goes_once_it_could_be_read_while_the_run_plays_but_an_error_stays() {
     );
     assert_eq!(seconds_shown(|lab| lab.offer("Not saved.", &[Offer::Save])), 30);
     assert_eq!(seconds_shown(|lab| lab.show_error("Unreadable.")), 30);
+    let evict = |lab: &mut Lab| lab.change(|parts, _| parts.narration.notify_evicted(Some("Run 1")));
+    assert_eq!(seconds_shown(evict), 30);
     let pause = |lab: &mut Lab| {
         lab.play(false);
         lab.notify("Done.");

@@ -283,6 +283,7 @@ impl Real {
         self.follow_present(parts);
         if had_branches {
             parts.narration.notify(texts::BRANCHES_DROPPED, &[]);
+            parts.narration.keep_notice();
         } else {
             // Only the run is new, so the notice stays.
             parts.narration.set_notice(parts.narration.notice().cloned());

@@ -20,8 +20,8 @@ pub struct Narration {
     notice: Option<Notice>,
     /// `true` if the notice belongs to the change in progress, so that it outlasts a change of the run.
     is_notice_new: bool,
-    /// The wall time for which the run has played below the notice.
-    notice_age_micros: u64,
+    /// The wall time for which the run may still play below the notice. `None` if that stays.
+    notice_left_micros: Option<u64>,
     feed: Feed,
     feed_details: bool,
     /// The number of clicks on "Earlier".
@@ -105,7 +105,8 @@ impl Narration {
 
     /// Returns the notice that was shown before.
     pub(crate) fn set_notice(&mut self, notice: Option<Notice>) -> Option<Notice> {
-        (self.is_notice_new, self.notice_age_micros) = (true, 0);
+        self.is_notice_new = true;
+        self.notice_left_micros = notice.as_ref().and_then(Notice::shown_micros);
         std::mem::replace(&mut self.notice, notice)
     }
 
@@ -117,13 +118,16 @@ impl Narration {
         self.set_notice(Some(Notice::error(text.as_ref())));
     }
 
+    /// Lets the notice stay, because it tells of a loss, or because the user is busy with it.
+    pub const fn keep_notice(&mut self) {
+        self.notice_left_micros = None;
+    }
+
     pub(crate) fn age_notice(&mut self, wall_micros: u64) {
-        self.notice_age_micros = self.notice_age_micros.saturating_add(wall_micros);
-        (self.notice).take_if(|notice| {
-            notice
-                .shown_micros()
-                .is_some_and(|shown| shown <= self.notice_age_micros)
-        });
+        self.notice_left_micros = self
+            .notice_left_micros
+            .map(|left| left.saturating_sub(wall_micros));
+        self.notice.take_if(|_| self.notice_left_micros == Some(0));
     }
 
     pub(crate) fn dismiss(&mut self) {
@@ -134,6 +138,7 @@ impl Narration {
     pub(crate) fn notify_evicted(&mut self, branch: Option<&str>) {
         if let Some(name) = branch {
             self.notify(texts::branch_evicted(name), &[Offer::UndoDelete]);
+            self.keep_notice();
         }
     }
 }

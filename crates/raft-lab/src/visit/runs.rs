@@ -204,6 +204,7 @@ impl Runs {
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {
             let offers = lab.notice().map_or(&[][..], |notice| notice.offers);
             lab.offer(with_capital(&i18n::error_text(&difference)) + ".", offers);
+            lab.change(|parts, _| parts.narration.keep_notice());
         }
         let own = self
             .lesson
