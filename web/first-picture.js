@@ -146,6 +146,8 @@
   runTimers(0);
 
   app.addEventListener("click", ({ target }) => {
-    if (target instanceof Element) target.closest("[data-name]")?.toggleAttribute("data-pending");
+    const clicked = target instanceof Element ? target.closest("[data-name]") : null;
+    // A second click takes back a stop or a cut, but not Next.
+    clicked?.toggleAttribute("data-pending", clicked.matches('[data-name="next"], :not([data-pending])'));
   });
 })();

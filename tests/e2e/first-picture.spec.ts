@@ -73,6 +73,15 @@ test("clicks before the program has arrived show as pending, and are then carrie
   await expect(lab.link("A-E")).toHaveAttribute("data-cut", "both");
 });
 
+test("an impatient Next before the program has arrived counts once, and keeps the focus", async ({ lab, page }) => {
+  const release = await holdProgram(page);
+  await page.goto("./", { waitUntil: "domcontentloaded" });
+  await page.locator('[data-name="next"]').dblclick();
+  release();
+  await expect(lab.command("next-sentence")).toBeFocused();
+  expect(await page.locator(".caption-says").textContent()).toContain("asks the others");
+});
+
 test("after a long download, the first sentence is not read a second time", async ({ lab, page }) => {
   const release = await holdProgram(page);
   await page.goto("./", { waitUntil: "domcontentloaded" });

@@ -1,24 +1,27 @@
 //! Takes over from web/first-picture.js, which has begun the opening while the program was loading.
 
-use crate::browser::window;
+use crate::browser::element;
 use crate::features::request::{Reply, Request};
+use crate::ui::widgets::focus;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_sim::{Action, Instant, NodeId, letter};
-use web_sys::Element;
 
-fn picture() -> Option<Element> {
-    window().document()?.query_selector("[data-starting]").ok()?
-}
+const PICTURE: &str = "[data-starting]";
 
 /// Must be called once the stage is drawn. The browser may show a frame before that.
 pub fn remove() {
-    picture().inspect(Element::remove);
+    let Some(picture) = element(PICTURE) else { return };
+    let had_focus = picture.matches(":focus-within") == Ok(true);
+    picture.remove();
+    if had_focus {
+        element("[data-command='next-sentence']").inspect(focus);
+    }
 }
 
 /// If the picture has shown the run in the lab, continues at its time, and carries out the clicks on it.
 pub fn take_over(lab: &mut Lab) -> Reply {
-    let Some(picture) = picture() else {
+    let Some(picture) = element(PICTURE) else {
         return Reply::NOTHING;
     };
     let number = |name| picture.get_attribute(name)?.parse::<u64>().ok();
