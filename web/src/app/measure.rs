@@ -76,7 +76,7 @@ impl App {
             _ => 0.0,
         };
         let bottom = |selector| {
-            let element = browser::window().document()?.query_selector(selector).ok()??;
+            let element = browser::element(selector)?;
             Some(element.get_bounding_client_rect().bottom() - top + 2.0)
         };
         let note = bottom(".stage > .note").filter(|_| !self.visit.lab.history().note().is_empty());

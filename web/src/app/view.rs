@@ -66,12 +66,7 @@ impl App {
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
             event.prevent_default();
-            let first = browser::window()
-                .document()
-                .and_then(|document| document.query_selector("#stage [tabindex='0']").ok().flatten());
-            if let Some(first) = first {
-                crate::ui::widgets::focus(&first);
-            }
+            browser::element("#stage [tabindex='0']").inspect(crate::ui::widgets::focus);
         };
         let onclick =
             (self.has_task()).then(|| Callback::from(|event: MouseEvent| challenge::release_focus(&event)));

@@ -29,8 +29,5 @@ pub fn continue_button(page: &Page) -> Html {
 
 /// A button that disappears when it is pressed passes the focus on.
 pub fn focus_stage() {
-    let document = browser::window().document();
-    if let Some(stage) = document.and_then(|document| document.query_selector("#stage").ok().flatten()) {
-        focus(&stage);
-    }
+    browser::element("#stage").inspect(focus);
 }

@@ -108,7 +108,7 @@ pub(super) fn set_position(element: &HtmlElement, at: Point) {
 
 /// Bounds of a stage element, relative to the card's offset parent.
 fn element_bounds(card: &HtmlElement, of: &str) -> Option<Rect> {
-    let element = window().document()?.query_selector(of).ok()??;
+    let element = crate::browser::element(of)?;
     let corner = card.offset_parent()?.get_bounding_client_rect();
     let bounds = element.get_bounding_client_rect();
     let (left, top) = (corner.left(), corner.top());

@@ -1,6 +1,6 @@
 //! Placement of the command form next to the client on the stage.
 
-use crate::browser::window;
+use crate::browser;
 use crate::ui::geometry::{Rect, decimal};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -34,9 +34,7 @@ pub fn FormPosition(props: &FormPositionProps) -> Html {
 }
 
 fn write(room: Option<FormArea>) {
-    let stage = window()
-        .document()
-        .and_then(|document| document.query_selector("#stage").ok().flatten());
+    let stage = browser::element("#stage");
     let Some(stage) = stage.and_then(|stage| stage.dyn_into::<HtmlElement>().ok()) else {
         return;
     };

@@ -1,7 +1,7 @@
 //! Hints on the stage: what a click on a link does, and each gesture until it has been used.
 
 use crate::browser::listen::Listener;
-use crate::browser::{storage, window};
+use crate::browser::{element, storage, window};
 use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::stage::pointer::{Target, hit_test};
@@ -54,7 +54,7 @@ pub fn Hints(props: &HintsProps) -> Html {
     {
         let (at, message, clicked) = (at.clone(), message.setter(), clicked.clone());
         use_effect_with((), move |()| {
-            let host = stage();
+            let host = element("#stage");
             let listeners = host.map(|host| listen(&host, &at.setter(), message, &clicked.setter()));
             move || drop(listeners)
         });
@@ -95,10 +95,6 @@ pub fn Hints(props: &HintsProps) -> Html {
     }
 }
 
-fn stage() -> Option<Element> {
-    window().document()?.query_selector("#stage").ok()?
-}
-
 /// Returns the name of the paused heartbeat at a point in the window. It leaves clicks to its link.
 fn dot_at(stage: &Element, point: Point) -> Option<String> {
     let dots = select_all(stage, "[data-playing='false'] .message:is(.heartbeat, .commit)");
@@ -115,7 +111,7 @@ fn listen(
     at: &UseStateSetter<Option<(Target, Point)>>,
     message: UseStateSetter<Option<String>>,
     clicked: &UseStateSetter<bool>,
-) -> (Listener<PointerEvent>, [Listener<Event>; 4]) {
+) -> (Listener<PointerEvent>, [Listener<Event>; 5]) {
     // Marks the link that a click would cut, and shows its hint at a point in the window.
     let show = {
         let (at, stage) = (at.clone(), stage.clone());
@@ -132,6 +128,9 @@ fn listen(
             at.set(link.map(|link| (Target::of(&link), point)));
         }
     };
+    // A key may move the time or the focus away from the dot.
+    let forget = message.clone();
+    let pressed = Listener::new(&window(), "keydown", move |_: Event| forget.set(None));
     let moved = {
         let (show, root) = (show.clone(), stage.clone());
         Listener::new(stage, "pointermove", move |event: PointerEvent| {
@@ -186,7 +185,7 @@ fn listen(
             clicked.set(has_both);
         })
     };
-    (moved, [focused, left, unfocused, click_listener])
+    (moved, [focused, left, unfocused, pressed, click_listener])
 }
 
 /// Places the hint next to a point, on the side where it fits on the stage.

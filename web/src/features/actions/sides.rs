@@ -1,7 +1,7 @@
 //! Dialog for choosing the two sides of a network partition by clicking nodes on the stage.
 
+use crate::browser;
 use crate::browser::listen::Listener;
-use crate::browser::window;
 use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::ui::geometry::{Point, decimal};
@@ -147,9 +147,7 @@ fn cover_stage(dialog: &HtmlDialogElement, circles: &[NodeCircle]) {
             let _ = element.style().set_property(name, &pixels(value));
         }
     };
-    let stage = window()
-        .document()
-        .and_then(|document| document.query_selector("#stage").ok().flatten());
+    let stage = browser::element("#stage");
     if let Some(bounds) = stage.map(|stage| stage.get_bounding_client_rect()) {
         set_position(dialog, Point::new(bounds.left(), bounds.top()));
         size(dialog, bounds.width(), bounds.height());

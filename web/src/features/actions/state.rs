@@ -83,7 +83,7 @@ impl Popovers {
     /// Closes the menu. If the focus is in it, returns the focus to its node.
     pub fn close_menu(&mut self) {
         let Some(node) = self.menu.take() else { return };
-        let find = |selector: &str| window().document()?.query_selector(selector).ok()?;
+        let find = browser::element;
         if let Some(node) = find("[data-actions]:focus-within").and_then(|_| find(&menu::selector(node))) {
             focus(&node);
         }
@@ -172,11 +172,8 @@ fn focus_side_panel() {
     if focused.is_none_or(|focused| focused.get_attribute("data-command").as_deref() != Some("details")) {
         return;
     }
-    set_timeout(0, move || {
-        let first = document.and_then(|document| document.query_selector("[data-inspector] button").ok()?);
-        if let Some(first) = first {
-            focus(&first);
-        }
+    set_timeout(0, || {
+        _ = browser::element("[data-inspector] button").inspect(focus)
     });
 }
 

@@ -1,6 +1,6 @@
 //! What the controls of the editor do.
 
-use crate::browser::window;
+use crate::browser::element;
 use crate::features::given::texts;
 use crate::features::given::undo::Undo;
 use crate::features::layout::{FullPage, StripOf};
@@ -65,8 +65,7 @@ impl Editor {
     /// Must be called after each rendering.
     pub fn pass_focus(&mut self) {
         if std::mem::take(&mut self.wants_focus)
-            && let Some(document) = window().document()
-            && let Ok(Some(button)) = document.query_selector("[data-command=back-to-table]")
+            && let Some(button) = element("[data-command=back-to-table]")
         {
             focus(&button);
         }
@@ -97,9 +96,7 @@ pub fn back_to_table(lab: &mut Lab) -> Reply {
 
 /// Rendering the text would move the caret to its end.
 fn write_field(text: &str, caret: u32) {
-    if let Some(document) = window().document()
-        && let Ok(Some(field)) = document.query_selector("textarea[data-logs]")
-    {
+    if let Some(field) = element("textarea[data-logs]") {
         let field: HtmlTextAreaElement = field.unchecked_into();
         field.set_value(text);
         let _ = field.set_selection_range(caret, caret);
