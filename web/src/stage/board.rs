@@ -28,7 +28,7 @@ use crate::stage::scene::Scene;
 use crate::stage::svg::{LastDrawn, add, clear, set, set_flag, set_rect};
 use crate::stage::texts;
 use crate::stage::{browser_now, hues};
-use crate::ui::geometry::Rect;
+use crate::ui::geometry::{Point, Rect};
 use raft_lab::Selection;
 use raft_lab::modes::focus::{Focus, Note};
 use raft_lab::story::about::About;
@@ -364,12 +364,14 @@ impl Geometry<'_> {
         }
     }
 
-    /// The left and right edge of a column's entries. The right half of a double column is for those that were replaced.
+    /// The left and right edge of a column's entries. In a double column, they keep their width.
     fn entry_span(&self, column: &Column) -> (f64, f64) {
         let is_double = column.kind == Kind::Entry && column.width > columns::WIDE;
-        let (left, right) = self.span(column);
-        let middle = f64::midpoint(left, right) - self.half_gap();
-        (left, if is_double { middle } else { right })
+        let ((left, right), margin) = (
+            self.span(column),
+            if is_double { self.grid.slot / 2.0 } else { 0.0 },
+        );
+        (left + margin, right - margin)
     }
 
     fn cell(&self, node: NodeId, index: u64) -> Option<Rect> {
@@ -384,7 +386,7 @@ impl Geometry<'_> {
     /// The area of a cell. An entry and the one that it has replaced share a column.
     fn area(&self, node: NodeId, cell: &Cell) -> Option<Rect> {
         let mut area = self.cell(node, cell.index)?;
-        let end = self.span(self.column(cell.index)?).1;
+        let margin = self.span(self.column(cell.index)?).1 - area.right;
         let share = if self.table.has_only_terms {
             0.5
         } else {
@@ -392,11 +394,12 @@ impl Geometry<'_> {
         };
         let split = area.left + area.width() * share;
         let mut is_low = cell.recedes;
-        match (cell.shares_column, cell.status, area.right < end) {
-            (true, Status::Lost, true) => (area.left, area.right) = (end - area.width(), end),
+        match (cell.shares_column, cell.status, margin > 0.0) {
+            (false, ..) => {}
+            (true, Status::Lost, true) => area = area.moved(Point::new(margin, 0.0)),
+            (true, _, true) => area = area.moved(Point::new(-margin, 0.0)),
             (true, Status::Lost, false) => (area.left, is_low) = (split + 2.0, true),
             (true, _, false) => area.right = split,
-            _ => {}
         }
         if is_low {
             let inset = (area.height() * 0.2)

@@ -262,7 +262,8 @@ impl Scene {
         let mut ends = [message.name.from, message.name.to]
             .into_iter()
             .filter_map(raft_sim::Endpoint::node);
-        self.about.is_election && !matches!(message.shape, Shape::Vote | Shape::PreVote)
+        self.hides_log_checks && message.refusal && message.shape == Shape::Append
+            || self.about.is_election && !matches!(message.shape, Shape::Vote | Shape::PreVote)
             || !followers.is_empty() && !ends.any(|node| followers.contains(&node))
     }
 

@@ -257,11 +257,13 @@ pub fn clip_view(page: &Page, seconds: u64) -> Html {
 /// Returns the stage as an SVG picture, with the text under it.
 fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)> {
     let caption = lab.caption();
+    let (says, why) =
+        (lab.invitations().ending).map_or((caption.says, caption.why), |ending| (ending.did, ending.cost));
     let scene = Scene::of(lab, motion);
     let term = scene.nodes.iter().map(|node| node.term).max().unwrap_or(0);
     let sentences = [
-        caption.says,
-        caption.why.clone(),
+        says,
+        why,
         texts::moment(lab.cluster().seed(), &seconds(lab.now()), term),
     ];
     let layout = stage.layout();

@@ -537,7 +537,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
         state: if stopped || cluster.is_real() {
             Vec::new()
         } else {
-            state(cluster, node, scene.about.first_entry.is_some())
+            state(cluster, node)
         },
         keys: cluster
             .machine(node.id)
@@ -550,8 +550,8 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
     }
 }
 
-/// While the caption `is_about_entry`, the key of the routine writes makes way.
-fn state(cluster: &Cluster, node: &NodeView, is_about_entry: bool) -> Vec<String> {
+/// The key of the routine writes comes last.
+fn state(cluster: &Cluster, node: &NodeView) -> Vec<String> {
     let latest = node
         .value
         .as_ref()
@@ -561,9 +561,11 @@ fn state(cluster: &Cluster, node: &NodeView, is_about_entry: bool) -> Vec<String
         .into_iter()
         .flat_map(raft_sim::kv::Machine::iter);
     let others = all.filter(|pair| Some(*pair) != latest);
-    let is_shown =
-        |(key, _): &(&str, i64)| !is_about_entry || *key != raft_sim::traffic::KEY || !cluster.is_writing();
-    let pairs = latest.into_iter().chain(others).filter(is_shown).take(2);
+    let mut pairs = Vec::from_iter(latest.into_iter().chain(others).take(3));
+    raft_sim::sort_few(&mut pairs, |(key, _)| {
+        cluster.is_writing() && *key == raft_sim::traffic::KEY
+    });
+    let pairs = pairs.into_iter().take(2);
     pairs.map(|(key, value)| format!("{key}={value}")).collect()
 }
 

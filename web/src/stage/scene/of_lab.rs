@@ -65,7 +65,8 @@ impl Scene {
     /// Lets recede what the story's caption is not about. A lesson and a table of logs direct the eye themselves.
     pub fn emphasise(&mut self, caption: &Caption, lab: &Lab) {
         let cluster = lab.cluster();
-        if lab.is_in_lesson() || cluster.given().is_some() {
+        // Equal logs of two compared runs must look equal.
+        if lab.is_in_lesson() || cluster.given().is_some() || lab.history().compared().is_some() {
             return;
         }
         self.about.clone_from(&caption.about);

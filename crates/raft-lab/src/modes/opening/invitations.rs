@@ -103,7 +103,8 @@ impl Invitations {
                 .map(|undo| texts::undo(undo, !islands(run).is_empty()))
         };
         let last = Invitation::ALL[progress.saturating_sub(1)];
-        let has_ended = progress == Invitation::ALL.len() && is_due && undo.is_none();
+        let has_ended =
+            progress == Invitation::ALL.len() && is_due && undo.is_none() && is_unharmed(run.cluster());
         Self {
             says: next
                 .map(|next| texts::invitation(*next))

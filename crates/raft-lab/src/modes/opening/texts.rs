@@ -187,8 +187,8 @@ pub(super) const fn sign(sign: Sign) -> Text {
             "Der „Zustand“ entsteht, wenn ein Knoten seine committeten Einträge der Reihe nach anwendet.",
         ),
         Sign::Pale => Text::new(
-            "A pale entry is committed, but its node has not heard that yet.",
-            "Ein blasser Eintrag ist committet, aber sein Knoten weiß das noch nicht.",
+            "A pale entry is committed, but its node does not know that.",
+            "Ein blasser Eintrag ist committet, aber sein Knoten weiß das nicht.",
         ),
     }
 }

@@ -319,7 +319,14 @@ impl Command {
                 self.asked_leader.retain(|node| *node != from);
             }
             EventKind::Accepted { entry, .. } => {
-                (self.lost, self.index) = (None, Some(entry.index));
+                // A second copy does not run again, so the line stays about the first.
+                let first = self
+                    .index
+                    .filter(|_| self.entries.iter().any(|entry| !entry.replaced));
+                (self.lost, self.index) = (
+                    None,
+                    Some(first.map_or(entry.index, |first| first.min(entry.index))),
+                );
                 self.entries.push(Entry::of(*entry, from));
                 return Effect::MovesToTop;
             }
