@@ -96,6 +96,14 @@
   for (const text of picture.querySelectorAll("[lang]")) if (text.getAttribute("lang") !== document.documentElement.lang) text.remove();
   const [app, svg, ring, link, status] = [".app", "svg", "svg > g", '[data-name="link"]', ".loading"].map((selector) => picture.querySelector(selector));
   if (!app || !svg || !ring || !link || !status) return;
+  // The browser may show the program's page before its stage is drawn. Only the ring stays until then.
+  new MutationObserver((_, observer) => {
+    observer.disconnect();
+    const { left, top, width, height } = svg.getBoundingClientRect();
+    if (starting.contains(document.activeElement)) /** @type {HTMLElement | null} */ (document.querySelector('[data-command="next-sentence"]'))?.focus();
+    Object.assign(/** @type {SVGElement} */ (svg).style, { left: `${left + scrollX}px`, top: `${top + scrollY}px`, width: `${width}px`, height: `${height}px` });
+    starting.replaceChildren(svg);
+  }).observe(document.getElementById("app") ?? starting, { childList: true });
   if (!getsFreshOpening()) return starting.replaceChildren(status);
   starting.replaceChildren(app);
 

@@ -2,7 +2,6 @@
 
 use crate::browser::element;
 use crate::features::request::{Reply, Request};
-use crate::ui::widgets::focus;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_sim::{Action, Instant, NodeId, letter};
@@ -11,12 +10,7 @@ const PICTURE: &str = "[data-starting]";
 
 /// Must be called once the stage is drawn. The browser may show a frame before that.
 pub fn remove() {
-    let Some(picture) = element(PICTURE) else { return };
-    let had_focus = picture.matches(":focus-within") == Ok(true);
-    picture.remove();
-    if had_focus {
-        element("[data-command='next-sentence']").inspect(focus);
-    }
+    element(PICTURE).inspect(web_sys::Element::remove);
 }
 
 /// If the picture has shown the run in the lab, continues at its time, and carries out the clicks on it.
