@@ -296,12 +296,14 @@ impl Layout {
         let length = port.distance(end).max(1.0);
         let across = Point::new((end.y - port.y) / length, (port.x - end.x) / length);
         // The inner side comes first, because labels are outside the ring.
-        let mut bends = [1.3, 1.8, 2.4, -1.3, -1.8].into_iter().map(|rims| {
+        let bends = [1.3, 1.8, 2.4, -1.3, -1.8, -2.4].into_iter().map(|rims| {
             Point::new(
                 centre.x + across.x * rims * self.rim,
                 centre.y + across.y * rims * self.rim,
             )
         });
+        // Higher up are the client's controls, and the edge of the stage.
+        let mut bends = bends.filter(|bend| bend.y >= port.y.min(end.y));
         bends.find(|bend| blocker(port, *bend).or(blocker(*bend, end)).is_none())
     }
 

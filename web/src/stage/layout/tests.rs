@@ -122,7 +122,7 @@ fn layout_of_a_stage_of_size_zero_has_finite_positions() {
 
 #[test]
 fn line_of_the_client_goes_around_the_command_field_and_the_other_nodes() {
-    for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE] {
+    for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE, (390.0, 510.0, 50.0, 50.0, 0.0)] {
         for groups in [vec![], vec![vec![0, 1], vec![2, 3, 4]]] {
             let layout = layout(5, window, &groups);
             let (port, centres) = (
@@ -133,6 +133,7 @@ fn line_of_the_client_goes_around_the_command_field_and_the_other_nodes() {
             assert!(layout.form.is_none_or(|form| corner.y.min(port.y) >= form.bottom));
             for end in centres.clone() {
                 let bend = layout.client_bend(port, end).unwrap_or(port);
+                assert!(bend.y >= port.y.min(end.y), "{window:?} {groups:?}");
                 for other in centres.clone().filter(|other| *other != end) {
                     let distance = |from, to| other.distance(other.nearest_on(from, to));
                     assert!(
