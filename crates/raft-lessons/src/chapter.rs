@@ -254,6 +254,14 @@ impl Caption {
     /// Splits the text into plain parts and words of the glossary.
     #[must_use]
     pub fn pieces(&self, language: Language) -> Vec<Piece<'_>> {
+        let pieces = self.pieces_and_nouns(language).into_iter();
+        pieces.map(|(piece, _)| piece).collect()
+    }
+
+    /// Like [`Self::pieces`], with `true` beside each plain part that names a node or a command, such as `[@A]` or
+    /// `[@x=5]`.
+    #[must_use]
+    pub fn pieces_and_nouns(&self, language: Language) -> Vec<(Piece<'_>, bool)> {
         let mut pieces = Vec::new();
         let mut rest = self.written(language);
         while let Some((before, marked)) = rest.split_once('[') {
@@ -261,14 +269,22 @@ impl Caption {
                 break;
             };
             if !before.is_empty() {
-                pieces.push(Piece::Plain(before));
+                pieces.push((Piece::Plain(before), false));
             }
             let (shown, word) = inside.split_once('|').unwrap_or((inside, inside));
-            pieces.push(Piece::Word { shown, word });
+            pieces.push(
+                match inside
+                    .strip_prefix('@')
+                    .filter(|noun| !noun.is_empty() && shown == inside)
+                {
+                    Some(noun) => (Piece::Plain(noun), true),
+                    None => (Piece::Word { shown, word }, false),
+                },
+            );
             rest = after;
         }
         if !rest.is_empty() {
-            pieces.push(Piece::Plain(rest));
+            pieces.push((Piece::Plain(rest), false));
         }
         pieces
     }
@@ -314,6 +330,15 @@ mod tests {
         );
         assert_eq!(caption.plain(Language::German), "A leader counts votes.");
         assert_eq!(caption.words(Language::English), 4);
+    }
+
+    #[test]
+    fn noun_is_plain_text_unless_it_links_to_the_glossary() {
+        let caption = Caption::english("A node, [@A], is [@home|leader].");
+        let pieces = caption.pieces_and_nouns(Language::English);
+        let nouns = Vec::from_iter(pieces.into_iter().filter(|(_, is_noun)| *is_noun));
+        assert_eq!(nouns, [(Piece::Plain("A"), true)]);
+        assert_eq!(caption.plain(Language::English), "A node, A, is @home.");
     }
 
     #[test]
