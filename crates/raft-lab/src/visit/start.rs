@@ -38,10 +38,10 @@ impl Start {
         runs || self.speed.is_some() || self.embed.is_some() || !self.errors.is_empty()
     }
 
-    /// Returns the speed if neither the address nor the visitor has chosen one. Published links and frames rely
+    /// Returns the speed if neither the address nor the visitor has chosen one. The page around a frame relies
     /// on a steady speed.
     pub fn default_speed(&self) -> Speed {
-        if self.writing || !self.has_params() {
+        if self.writing || self.embed.is_none() && self.live.is_none() {
             Speed::AUTO
         } else {
             Speed::default()
