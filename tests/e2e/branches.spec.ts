@@ -26,7 +26,7 @@ async function grown(lab: Lab): Promise<void> {
 
 test("action in the past creates a branch, whose lane switches back to the original @chromium", async ({ lab, page }) => {
   await grown(lab);
-  await expect(notice(lab)).toContainText("You changed the past");
+  await expect(notice(lab)).toContainText("You acted at an earlier moment");
   await expect(stopped(lab)).toHaveCount(1);
   const clock = await lab.clock();
   await lanes(lab).locator("text").click();

@@ -33,6 +33,7 @@ pub mod topology;
 // Language.
 pub mod format;
 pub mod i18n;
+pub mod nouns;
 pub mod texts;
 
 pub use crate::lab::Lab;

@@ -22,7 +22,7 @@ pub const CAPTION_START_WHY: Text = Text::new(
     "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl",
 );
 
-pub fn still_leader(leader: Letter) -> String {
+pub fn still_leader(leader: impl std::fmt::Display) -> String {
     say!("{leader} is still the leader.", "{leader} ist weiterhin Leader.")
 }
 
@@ -60,13 +60,6 @@ pub fn no_majority(running: u32, voters: u32, group: &str, needed: u32) -> Strin
     say!(
         "No majority: {running} of {group} {run}; needed: {needed}.",
         "Keine Mehrheit: {running} von {group} {run}; nötig: {needed}."
-    )
-}
-
-pub fn no_majority_reached(reach: u32, group: &str, needed: u32) -> String {
-    say!(
-        "No majority: no node reaches more than {reach} of {group}, including itself; needed: {needed}.",
-        "Keine Mehrheit: Kein Knoten erreicht mehr als {reach} von {group}, sich selbst mitgezählt; nötig: {needed}."
     )
 }
 

@@ -27,6 +27,7 @@ impl Lab {
             self.notify(why);
             return false;
         }
+        let is_in_opening = self.is_in_opening();
         self.change(|parts, modes| {
             let mode = modes.current_mut(&parts.history);
             if let Some(is_done) = mode.intercept(parts, &action) {
@@ -39,8 +40,11 @@ impl Lab {
             };
             narration.credit_user(history.cluster().journal().get(acted.event));
             narration.dismiss();
-            // In a lesson, going back to try again is normal.
-            if let Some(left) = acted.left_branch.filter(|_| !history.is_in_lesson()) {
+            // In a lesson and in the opening, going back to try again is normal.
+            if let Some(left) = acted
+                .left_branch
+                .filter(|_| !history.is_in_lesson() && !is_in_opening)
+            {
                 let branches = history.branches();
                 let text = texts::branch_forked(&branches.name(left), &branches.name(branches.current()));
                 narration.notify(text, &[Offer::PreviousBranch, Offer::Compare]);

@@ -159,7 +159,7 @@ impl Lab {
     /// Returns the sentence under the stage.
     pub fn caption(&self) -> Caption {
         let story = self.narration().caption(self.cluster());
-        self.mode().caption(self.history(), story)
+        self.mode().caption(self.history(), story).without_marks()
     }
 
     /// Returns what a screen reader says in place of the story.

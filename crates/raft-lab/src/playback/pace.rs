@@ -28,6 +28,8 @@ const STAND_MIN: Micros = Micros::from_millis(4);
 const SKIP_MAX: Micros = Micros::from_millis(12);
 /// How much faster than usual a wait may pass.
 const SPEEDUP_MAX: u64 = 8;
+/// The same while the next candidate is beyond the lookahead, as with the timeouts of a slow network.
+const LONG_WAIT_SPEEDUP: u64 = 24;
 /// How far the copy of the run is played.
 const LOOKAHEAD: Micros = Micros::from_millis(600);
 const LOOKAHEAD_EVENTS_MAX: u64 = 1_000;
@@ -154,7 +156,12 @@ impl Pace {
         self.look_ahead(run, feed, script);
         let remaining = self.forecast.until.since(now).0;
         let is_quick = self.forecast.has_news && only_timers_run(run.cluster());
-        let fastest = usual.0 * if is_quick { SPEEDUP_MAX } else { 1 };
+        let speedup = match is_quick {
+            true => SPEEDUP_MAX,
+            false if !self.forecast.changes && awaits_candidate(run.cluster()) => LONG_WAIT_SPEEDUP,
+            false => 1,
+        };
+        let fastest = usual.0 * speedup;
         let even = (remaining * wall_micros).checked_div(self.reading_micros);
         self.reading_micros = self.reading_micros.saturating_sub(wall_micros);
         // The caption of a visitor's action cannot be passed over, however soon the next one follows.
@@ -224,6 +231,11 @@ impl Pace {
 
 fn position(run: &Run) -> (Instant, Place, Fingerprint) {
     (run.cluster().now(), run.place(), run.cluster().fingerprint())
+}
+
+fn awaits_candidate(cluster: &Cluster) -> bool {
+    let (running, majority) = cluster.running_and_majority();
+    running >= majority && has_only_followers(cluster)
 }
 
 pub(crate) fn has_only_followers(cluster: &Cluster) -> bool {

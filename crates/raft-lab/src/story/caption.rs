@@ -8,14 +8,16 @@ pub mod texts;
 use crate::conditions::rule::Rule;
 use crate::conditions::texts::switch_rule;
 use crate::i18n;
+use crate::nouns::{self, Marked};
 use crate::story::about::About;
 use crate::story::deviates;
 use crate::story::feed::Feed;
 use crate::story::lines::{Fact, Line, State};
+use crate::topology::islands::groups;
 use crate::topology::links::link_across;
 use crate::topology::reach::Reach;
 use raft_sim::edits::RuleName;
-use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running, node_name};
+use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Caption {
@@ -35,6 +37,8 @@ pub struct Caption {
     pub remedy: Option<Remedy>,
     /// True if the run has paused for this caption, and a button lets it continue.
     pub waits: bool,
+    /// The two sentences with their nouns marked.
+    pub marked: [Marked; 2],
 }
 
 /// A button beside the caption that does what it suggests.
@@ -57,13 +61,27 @@ pub(super) const WRITES_UNTIL_CALM: u32 = 3;
 
 impl Caption {
     pub fn of(cluster: &Cluster, feed: &Feed) -> Self {
+        Self::with_marks(cluster, feed).without_marks()
+    }
+
+    /// Must be called after the sentences have been written or changed.
+    pub(crate) fn without_marks(mut self) -> Self {
+        self.marked[0].take_from(&mut self.says);
+        self.marked[1].take_from(&mut self.why);
+        self
+    }
+
+    fn with_marks(cluster: &Cluster, feed: &Feed) -> Self {
         let news = feed.new_leader().filter(|line| is_as_elected(line, cluster));
         let news: Option<&Line> = news.or_else(|| feed.latest()).map(AsRef::as_ref);
         if let Some(state) = no_majority(cluster).filter(|_| !deviates(cluster)) {
             // Votes that were on their way can still elect a leader.
-            let is_told =
-                |line: &&Line| line.content.fact == Some(Fact::Gesture) || is_as_elected(line, cluster);
+            let is_told = |line: &&Line| {
+                matches!(line.content.fact, Some(Fact::Gesture | Fact::SecondWrite))
+                    || is_as_elected(line, cluster)
+            };
             return match news.filter(is_told) {
+                Some(line) if line.content.fact != Some(Fact::Gesture) => Self::of_line(line),
                 Some(line) => Self {
                     why: state.says,
                     about: About::default(),
@@ -114,14 +132,14 @@ impl Caption {
 
     fn of_line(line: &Line) -> Self {
         let mut caption = Self {
-            says: line.title() + ".",
+            says: line.content.marked[0].as_str().to_owned() + ".",
             event: Some(line.event),
             explained: line.has_causes.then_some(line.event),
             line: Some(line.id),
             about: line.content.about.clone(),
             ..Self::default()
         };
-        caption.add_reason(&line.content.why);
+        caption.add_reason(line.content.marked[1].as_str());
         caption
     }
 
@@ -135,7 +153,10 @@ impl Caption {
     /// Describes the state of the cluster. Used if the story has no lines.
     fn without_story(cluster: &Cluster) -> Self {
         let (says, why) = match cluster.leader() {
-            Some(leader) => (i18n::still_leader(node_name(leader)), i18n::STILL_LEADER_WHY),
+            Some(leader) => (
+                i18n::still_leader(nouns::node_name(leader)),
+                i18n::STILL_LEADER_WHY,
+            ),
             None => (i18n::CAPTION_START.to_owned(), i18n::CAPTION_START_WHY),
         };
         Self {
@@ -193,11 +214,17 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
     let says = if u64::from(running) + (possible as u64) < u64::from(majority) {
         i18n::no_majority(running, voters, &group, majority)
     } else {
-        let reach = most_reachable(cluster);
-        if reach >= majority {
+        if most_reachable(cluster) >= majority {
             return None;
         }
-        i18n::no_majority_reached(reach, &group, majority)
+        let reach = Reach::of(cluster);
+        let groups = groups(cluster.node_ids(), |a, b| {
+            !reach.hears(a, b) && !reach.hears(b, a)
+        });
+        let is_small = |group: &Vec<NodeId>| {
+            group.iter().filter(|node| may_run(cluster, **node)).count() < majority as usize
+        };
+        texts::no_majority_reached(groups.iter().all(is_small).then_some(groups.len()), majority)
     };
     Some(Caption {
         says,
@@ -261,7 +288,7 @@ mod tests {
         run.advance_to(raft_sim::Instant(3_000_000));
         let leader = run.cluster().leader().unwrap();
         let caption = Caption::of(run.cluster(), &Feed::default());
-        assert_eq!(caption.says, i18n::still_leader(node_name(leader)));
+        assert_eq!(caption.says, i18n::still_leader(raft_sim::node_name(leader)));
     }
 
     #[test]
@@ -273,7 +300,7 @@ mod tests {
         ];
         assert_eq!(
             caption_after([Action::Partition { groups }]),
-            i18n::no_majority_reached(2, "5 nodes", 3)
+            "There are three groups, and none has the three running nodes of a majority."
         );
         let groups = vec![vec![NodeId(1), NodeId(2)]];
         assert_eq!(

@@ -21,6 +21,7 @@ mod retry;
 mod tests;
 mod traffic;
 
+use crate::nouns::Marked;
 use crate::story::about::About;
 use action::UserAction;
 use around::ClusterEvent;
@@ -81,6 +82,20 @@ pub struct LineContent {
     /// What the line states, if other sentences depend on that.
     pub fact: Option<Fact>,
     pub about: About,
+    /// The title and the reason with their marks, which a [`Line`] has only here.
+    pub marked: [Marked; 2],
+}
+
+impl LineContent {
+    fn without_marks(mut self) -> Self {
+        let [title, why] = &mut self.marked;
+        title.take_from(&mut format!("{} {}", self.subject, self.says));
+        why.take_from(&mut self.why);
+        for text in [&mut self.subject, &mut self.says] {
+            Marked::default().take_from(text);
+        }
+        self
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,6 +107,8 @@ pub enum Fact {
     Won(NodeId, usize),
     /// A node was stopped or restarted, or links were cut or healed.
     Gesture,
+    /// A second client writes on the small side of a split.
+    SecondWrite,
     /// The client begins its routine writes.
     WritesBegin,
     Repaired(Repair),
@@ -288,7 +305,9 @@ impl OpenLine {
             is_request: matches!(self.topic, Topic::Command(_)),
             has_causes: self.has_causes,
             writes: None,
-            content: frozen_content.unwrap_or_else(|| self.content(network)),
+            content: frozen_content
+                .unwrap_or_else(|| self.content(network))
+                .without_marks(),
         }
     }
 

@@ -250,7 +250,12 @@ fn retries_on_a_lossy_network_are_told_once() {
     }
     visit.play(15_000);
     assert!(visit.run.writes().outages().len() > 2);
-    assert_eq!(visit.count("Writes resumed"), 1, "{:#?}", visit.captions);
+    assert_eq!(
+        ["Writes take longer", "Writes resumed"].map(|says| visit.count(says)),
+        [1, 0],
+        "{:#?}",
+        visit.captions
+    );
 }
 
 fn leader_is_cut_off_and_returns() -> Visit {

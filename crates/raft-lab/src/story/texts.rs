@@ -2,9 +2,10 @@
 
 use crate::format::span;
 use crate::i18n::{Text, language};
+pub(crate) use crate::nouns::names;
+use crate::nouns::node_name;
 use crate::say;
-use raft_sim::story::and;
-use raft_sim::{Micros, NodeId, Term, node_name};
+use raft_sim::{Micros, NodeId, Term};
 
 pub const STORY: Text = Text::new("Story", "Verlauf");
 pub const EMPTY: Text = Text::new("Nothing has happened yet.", "Noch ist nichts passiert.");
@@ -12,13 +13,6 @@ pub const NOW: Text = Text::new("now", "jetzt");
 
 pub const CLIENT: Text = Text::new("The client", "Der Client");
 pub const YOU: Text = Text::new("You", "Du");
-
-pub fn names(nodes: &[NodeId]) -> String {
-    let mut nodes = nodes.to_vec();
-    nodes.sort_unstable();
-    let letters: Vec<_> = nodes.iter().map(|node| node_name(*node).to_string()).collect();
-    and(language(), &letters)
-}
 
 /// A number as a word, up to seven.
 pub(super) fn number(count: u32) -> String {

@@ -19,7 +19,7 @@ const CRATES: [(&str, &[&[&str]]); 2] = [
             &["parts", "saved"],
             LAB_PARTS,
             &["story", "strip", "topology", "conditions", "scenes"],
-            &["texts", "i18n", "format"],
+            &["texts", "i18n", "format", "nouns"],
         ],
     ),
 ];

@@ -2,8 +2,8 @@
 
 use crate::i18n::{Text, language};
 use crate::modes::proof::Proof;
+use crate::nouns::plain_names as names;
 use crate::say;
-use crate::story::texts::names;
 use raft_sim::given::{Candidate, Row, Table, TableError};
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{LogId, NodeId, Term, node_name};

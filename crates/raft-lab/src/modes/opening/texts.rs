@@ -5,8 +5,8 @@ use super::script::Step;
 use super::signs::Sign;
 use crate::i18n::{Text, language};
 use crate::modes::faults::Undo;
+use crate::nouns::{command, node_name};
 use crate::say;
-use raft_sim::letter;
 
 fn first_step() -> (String, String) {
     (
@@ -23,10 +23,11 @@ fn first_step() -> (String, String) {
 
 /// Returns the main sentence of a step and the line below it.
 pub(super) fn step(step: Step) -> (String, String) {
+    let write = command("x=5");
     match step {
         Step::Waiting => first_step(),
         Step::Candidate(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!(
                     "{node} asks the others for their votes.",
@@ -34,12 +35,12 @@ pub(super) fn step(step: Step) -> (String, String) {
                 ),
                 say!(
                     "Its timer ran out, so it begins term 1.",
-                    "Sein Timer ist abgelaufen, also beginnt es Term 1."
+                    "Sein Timer ist abgelaufen, also beginnt er Term 1."
                 ),
             )
         }
         Step::Voting(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!("The others vote for {node}.", "Die anderen stimmen für {node}."),
                 say!(
@@ -49,17 +50,17 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::Elected(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!("{node} is the leader.", "{node} ist der Leader."),
                 say!(
                     "It marks the start of term 1 in every log.",
-                    "Es vermerkt den Beginn von Term 1 in jedem Log."
+                    "Er vermerkt den Beginn von Term 1 in jedem Log."
                 ),
             )
         }
         Step::Heartbeats(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!("{node} sends heartbeats.", "{node} sendet Heartbeats."),
                 say!(
@@ -69,11 +70,11 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::Writing(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!(
-                    "A client sends x=5 to {node}.",
-                    "Ein Client sendet x=5 an {node}."
+                    "A client sends {write} to {node}.",
+                    "Ein Client sendet {write} an {node}."
                 ),
                 say!(
                     "Every write goes through the leader.",
@@ -82,11 +83,11 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::Copying(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!(
-                    "{node} copies x=5 to the others.",
-                    "{node} kopiert x=5 zu den anderen."
+                    "{node} copies {write} to the others.",
+                    "{node} kopiert {write} zu den anderen."
                 ),
                 say!(
                     "It stays dashed until {node} knows of three copies: a majority.",
@@ -95,7 +96,7 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::Committed => (
-            say!("x=5 is committed.", "x=5 ist committet."),
+            say!("{write} is committed.", "{write} ist committet."),
             say!(
                 "It now survives even if any two nodes fail.",
                 "Es bleibt jetzt erhalten, auch wenn zwei Knoten ausfallen."
@@ -109,7 +110,7 @@ pub(super) fn step(step: Step) -> (String, String) {
             ),
         ),
         Step::Failed(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!(
                     "This page has stopped {node} for you.",
@@ -122,7 +123,7 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::CandidateAgain(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!("{node} asks for votes.", "{node} bittet um Stimmen."),
                 say!(
@@ -132,17 +133,17 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::TookOver(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!("{node} takes over.", "{node} übernimmt."),
                 say!(
-                    "The cluster has a leader again, and x=5 is still there.",
-                    "Der Cluster hat wieder einen Leader, und x=5 ist noch da."
+                    "The cluster has a leader again, and {write} is still there.",
+                    "Der Cluster hat wieder einen Leader, und {write} ist noch da."
                 ),
             )
         }
         Step::Restarted(node) => {
-            let node = letter(node);
+            let node = node_name(node);
             (
                 say!(
                     "This page has restarted {node}.",
@@ -150,7 +151,7 @@ pub(super) fn step(step: Step) -> (String, String) {
                 ),
                 say!(
                     "The leader will send what it has missed.",
-                    "Der Leader wird ihm senden, was es verpasst hat."
+                    "Der Leader wird ihm senden, was er verpasst hat."
                 ),
             )
         }
@@ -251,7 +252,7 @@ pub(super) fn cost_of_faults(longest_wait_micros: u64) -> String {
     let tenths = longest_wait_micros.div_ceil(100_000);
     let wait = format!("{}{}{}", tenths / 10, language().point(), tenths % 10);
     say!(
-        "No confirmed write was lost, and none took longer than {wait}\u{a0}s.",
-        "Nichts Bestätigtes ging verloren, und nichts davon dauerte länger als {wait}\u{a0}s."
+        "No confirmed write was lost, and each was confirmed within {wait}\u{a0}s.",
+        "Nichts Bestätigtes ging verloren, und jede Bestätigung kam innerhalb von {wait}\u{a0}s."
     )
 }

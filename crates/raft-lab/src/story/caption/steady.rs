@@ -92,7 +92,7 @@ fn doomed_write(cluster: &Cluster, leader: NodeId) -> Option<String> {
     let write = open
         .rev()
         .find(|entry| !entry.committed_by_leader && !is_bookkeeping(entry))?;
-    Some(short_content(&write))
+    Some(crate::nouns::command(&short_content(&write)))
 }
 
 /// Returns the members that lack committed entries, and cannot get them from the leader.

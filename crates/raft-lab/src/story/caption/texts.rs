@@ -1,9 +1,10 @@
 //! Texts for captions about a cluster at work.
 
 use crate::i18n::Text;
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::texts::{names, number};
-use raft_sim::{NodeId, node_name};
+use raft_sim::NodeId;
 
 pub(super) const KEEPS_WRITING: Text = Text::new("The client keeps writing.", "Der Client schreibt weiter.");
 pub(super) fn commits_each(leader: NodeId) -> String {
@@ -16,8 +17,8 @@ pub(super) fn commits_each(leader: NodeId) -> String {
 pub(super) fn falls_behind(nodes: &[NodeId]) -> String {
     let who = names(nodes);
     match nodes {
-        [_] => say!("{who} falls behind", "{who} fällt zurück"),
-        _ => say!("{who} fall behind", "{who} fallen zurück"),
+        [_] => say!("{who} falls behind", "{who} bleibt zurück"),
+        _ => say!("{who} fall behind", "{who} bleiben zurück"),
     }
 }
 pub(super) const IS_NOT_RUNNING: Text = Text::new("It is not running", "Er läuft nicht");
@@ -39,6 +40,20 @@ pub(super) fn several_leaders(count: usize, newest: NodeId) -> String {
         "Es gibt {count} Leader, aber nur {newest} kann committen."
     )
 }
+/// `groups` is the number of parts of the network, if each of them is too small.
+pub(super) fn no_majority_reached(groups: Option<usize>, needed: u32) -> String {
+    let needed = number(needed);
+    match groups.and_then(|groups| u32::try_from(groups).ok()).map(number) {
+        Some(groups) => say!(
+            "There are {groups} groups, and none has the {needed} running nodes of a majority.",
+            "Es gibt {groups} Gruppen, und keine hat die {needed} laufenden Knoten einer Mehrheit."
+        ),
+        None => say!(
+            "No node has enough links left: a majority takes {needed} nodes.",
+            "Kein Knoten hat noch genug Verbindungen: Eine Mehrheit sind {needed} Knoten."
+        ),
+    }
+}
 pub(super) fn cannot_commit(older: &[NodeId], write: Option<&str>) -> String {
     let who = names(older);
     match (older, write) {
@@ -57,7 +72,7 @@ pub(super) fn cannot_commit(older: &[NodeId], write: Option<&str>) -> String {
     }
 }
 pub fn cut(a: NodeId, b: NodeId) -> String {
-    let (a, b) = (node_name(a), node_name(b));
+    let (a, b) = (raft_sim::node_name(a), raft_sim::node_name(b));
     say!("Cut {a}\u{2013}{b}", "{a}\u{2013}{b} trennen")
 }
 pub const TAKE_OFF_STAGE: Text = Text::new("Take it off the stage", "Von der Bühne nehmen");

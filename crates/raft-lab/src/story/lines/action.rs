@@ -192,7 +192,8 @@ impl UserAction {
         }
         let Some(consequence) = &self.consequence else {
             let stops_leader = matches!(self.action, Action::Stop { .. }) && self.leader_term.is_some();
-            content.fact = (stops_leader && self.is_by_user).then_some(Fact::Gesture);
+            content.fact =
+                ((stops_leader || sets_conditions(&self.action)) && self.is_by_user).then_some(Fact::Gesture);
             return content;
         };
         // The usual line below a link's sentence only repeats it.

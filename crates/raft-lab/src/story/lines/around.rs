@@ -32,6 +32,7 @@ pub(super) enum ClusterEvent {
         why: RoleReason,
         /// True if it met a node that has run through several terms without a leader.
         is_disrupted: bool,
+        has_pre_votes: bool,
         /// The leader of the newer term, if there is one yet.
         successor: Option<NodeId>,
         cause: Option<Fault>,
@@ -144,6 +145,7 @@ impl ClusterEvent {
                 is_disrupted: !network.deviates
                     && matches!(why, RoleReason::HigherTerm { theirs, ours, .. }
                     if theirs.0 > ours.0.saturating_add(1) && network.last_leader_term() <= *ours),
+                has_pre_votes: network.has_pre_votes,
                 successor: match why {
                     RoleReason::HigherTerm { theirs, .. } => network.leader_in(*theirs),
                     _ => None,
@@ -349,12 +351,18 @@ impl ClusterEvent {
                 term,
                 why,
                 is_disrupted,
+                has_pre_votes,
                 successor,
                 cause,
             } => LineContent {
                 subject: names(&[*node]),
                 says: texts::STEPS_DOWN.into(),
-                why: texts::steps_down(*why, *is_disrupted, *successor, *cause),
+                why: texts::steps_down(*why, *is_disrupted, *successor, *cause)
+                    + if *is_disrupted && !has_pre_votes && successor.is_none() {
+                        texts::PRE_VOTE_PREVENTS.now()
+                    } else {
+                        ""
+                    },
                 term: Some(*term),
                 ..content
             },

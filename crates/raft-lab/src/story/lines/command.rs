@@ -418,6 +418,7 @@ impl Command {
                 says: texts::sends(&self.name, self.node),
                 why: too_few(self.node, network),
                 state: State::Stuck,
+                fact: Some(Fact::SecondWrite),
                 ..LineContent::default()
             };
         }
@@ -521,6 +522,7 @@ impl Command {
             },
             why,
             state: State::InProgress,
+            fact: self.is_second.then_some(Fact::SecondWrite),
             ..LineContent::default()
         }
     }
@@ -626,12 +628,13 @@ pub(super) fn merge_losses(lines: Vec<Rc<Line>>) -> Vec<Rc<Line>> {
         let commands: Vec<_> = group
             .iter()
             .rev()
-            .map(|line| line.content.subject.clone())
+            .map(|line| crate::nouns::command(&line.content.subject))
             .collect();
         let mut line = Line::clone(&group[0]);
         line.content.subject = texts::commands(&commands);
         line.content.says = texts::ARE_LOST.into();
         line.content.why = texts::NEVER_COMMITTED_PLURAL.into();
+        line.content = line.content.without_marks();
         Rc::new(line)
     };
     groups.map(merge).collect()

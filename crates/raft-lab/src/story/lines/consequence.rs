@@ -46,6 +46,14 @@ impl Consequence {
                 None => texts::can_vote(a, b),
             },
             Action::Partition { .. } => leadership(None, network),
+            Action::MendAll if !network.restarted.is_empty() && network.running_leaders().len() == 1 => {
+                let leader = network.running_leaders()[0].0;
+                format!(
+                    "{}. {}",
+                    texts::are_back(&network.restarted),
+                    texts::reaches_all(leader)
+                )
+            }
             Action::MendAll => match network.running_leaders()[..] {
                 [] => texts::no_leader(network.quorum()),
                 [_] if !network.has_healed_leader && !network.deviates => texts::NOTHING_CHANGES.into(),

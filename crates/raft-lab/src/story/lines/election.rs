@@ -471,13 +471,17 @@ impl Election {
                     };
                 }
                 // The picture shows the votes as they arrive.
-                let why = match nodes.iter().any(|node| network.reaches_majority(*node)) {
+                let can_win = nodes.iter().any(|node| network.reaches_majority(*node));
+                let why = match can_win {
                     true => self.reason(first, &nodes, network),
                     false => self.too_few(&nodes, network),
                 };
                 LineContent {
                     subject: names(&nodes),
-                    says: texts::starts_election(nodes.len()).into(),
+                    says: match can_win || first.asks {
+                        true => texts::starts_election(nodes.len()).into(),
+                        false => texts::ASKS_TO_WIN.into(),
+                    },
                     why,
                     state: State::InProgress,
                     about: About {
@@ -495,8 +499,9 @@ impl Election {
         let follows_failure = network.last_leader_term().0.saturating_add(1) < self.term.0
             && network.tells_consequences
             && matches!(first.why, RoleReason::ElectionTimeout { .. });
-        // The line has given the cause twice by then.
-        let is_third = self.rivals.len() == 2 && (named.len() == 1 || self.incumbent.is_some());
+        // The story has given the cause twice by then.
+        let is_third = self.rivals.len() == 2 && (named.len() == 1 || self.incumbent.is_some())
+            || named.iter().any(|node| network.is_late_candidate(*node));
         match self.late_cause(first, network) {
             Some(cause) if !is_third => cause,
             _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
@@ -593,7 +598,7 @@ impl Election {
         // A voter that receives the request can vote, even if its answer never arrives.
         match (candidates.iter()).find_map(|node| Some((*node, network.unheard_voters(*node)?))) {
             Some((node, others)) => crate::story::texts::gets_no_answer(node, &others),
-            None => texts::too_few_in_reach(&first, self.needed(network)),
+            None => texts::too_few_in_reach(candidates[0], &first, self.needed(network)),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::late_effect::EndedFault;
 use super::logs::Logs;
+use crate::conditions::sets_conditions;
 use crate::topology::islands::groups;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
@@ -72,6 +73,16 @@ pub(super) struct Network {
     pub(super) ended_fault: Option<EndedFault>,
     /// True if the latest action found a leader with a cut link, or a node that campaigns.
     pub(super) has_healed_leader: bool,
+    /// The nodes that were restarted at the instant of the latest action.
+    pub(super) restarted: Vec<NodeId>,
+    /// True if an action has set delays, losses or timeouts, and no later one can hold up a leader with a majority.
+    has_new_conditions: bool,
+    /// The nodes that have asked for votes since the latest action, in that order.
+    candidates: Vec<NodeId>,
+    /// The last time at which the leader changed, or is known to have lacked a majority.
+    disturbed_at: Instant,
+    /// True if the latest candidate had asked for pre-votes.
+    pub(super) has_pre_votes: bool,
     /// False if the journal may not know every node's state, or if a proof performs the actions.
     pub(super) tells_consequences: bool,
 }
@@ -127,6 +138,11 @@ impl Network {
         if let EventKind::Acted(action) = &record.what {
             self.ended_fault = EndedFault::after(action, record.at, self).filter(|_| !self.deviates);
             self.leaders_found = 0;
+            self.candidates.clear();
+            if record.at > self.unrest.since {
+                self.restarted.clear();
+            }
+            self.note_action(action, record.at);
             self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
         } else if self
             .ended_fault
@@ -158,6 +174,9 @@ impl Network {
         }
         match &record.what {
             EventKind::Acted(action) => return self.act(action),
+            EventKind::Node(Event::RoleChanged { from, to, .. }) if [*from, *to].contains(&Role::Leader) => {
+                self.disturbed_at = record.at
+            }
             EventKind::Lost(packet, why) => {
                 return self.lost(packet.name.from.node(), packet.name.to.node(), *why);
             }
@@ -200,6 +219,20 @@ impl Network {
         }
     }
 
+    /// Must be called before the action has changed anything.
+    fn note_action(&mut self, action: &Action, at: Instant) {
+        if self.working_leader().is_none() || *action == Action::SplitClients {
+            self.disturbed_at = at;
+        }
+        match action {
+            Action::Restart { node } => self.restarted.push(*node),
+            Action::StallDisk { .. } | Action::Pause { .. } | Action::Suspend { .. } | Action::Cut { .. } => {
+                self.has_new_conditions = false;
+            }
+            _ => self.has_new_conditions |= sets_conditions(action),
+        }
+    }
+
     fn handle_node_event(&mut self, node: NodeId, event: &Event) {
         // Real nodes never start at the same instant. One that takes part is a member, however late it started.
         if matches!(
@@ -207,6 +240,17 @@ impl Network {
             Event::FollowsLeader { .. } | Event::RoleChanged { to: Role::Leader, .. }
         ) {
             self.added.remove(&node);
+        }
+        if let Event::RoleChanged {
+            from,
+            to: Role::Candidate,
+            ..
+        } = event
+        {
+            self.has_pre_votes = *from == Role::PreCandidate;
+            if !self.candidates.contains(&node) {
+                self.candidates.push(node);
+            }
         }
         match event {
             Event::RoleChanged { term, .. } => self.last_election_term = self.last_election_term.max(*term),
@@ -353,6 +397,16 @@ impl Network {
     /// Returns `true` if one leader works, and nobody challenges it.
     pub(super) fn is_calm(&self) -> bool {
         self.campaigning.is_empty() && self.leaders.len() == 1 && self.working_leader().is_some()
+    }
+
+    /// Returns `true` if nothing but new conditions explains that no write was confirmed since this instant.
+    pub(super) fn has_only_slowed(&self, since: Instant) -> bool {
+        self.has_new_conditions && self.disturbed_at < since && self.working_leader().is_some()
+    }
+
+    /// Returns `true` if two other nodes have asked for votes before this one, since the latest action.
+    pub(super) fn is_late_candidate(&self, node: NodeId) -> bool {
+        self.candidates.iter().skip(2).any(|other| *other == node)
     }
 
     pub(super) fn is_joint(&self) -> bool {

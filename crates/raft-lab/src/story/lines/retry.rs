@@ -64,7 +64,7 @@ impl Retries {
                 id,
                 event: record.id,
                 at: record.at,
-                content,
+                content: LineContent::without_marks(content),
                 is_request: true,
                 has_causes: true,
                 writes: None,

@@ -242,7 +242,7 @@ fn isolated_candidate_has_one_story_line_until_it_hears_from_a_leader() {
     assert_eq!(story.titles().len(), lines);
     assert_eq!(
         story.why("A keeps asking for votes"),
-        "Only A can vote; three votes are needed"
+        "A reaches nobody; three votes are needed"
     );
     story.act(Action::MendAll);
     assert_eq!(
@@ -343,7 +343,7 @@ fn each_side_of_a_split_network_has_its_own_election() {
     story.play(5_000);
     assert_eq!(
         ["A and D", "B and C"].map(|side| story.why(&format!("{side} keep asking for votes"))),
-        ["A and D", "B and C"].map(|side| format!("Only {side} can vote; three votes are needed"))
+        ["A reaches only D", "B reaches only C"].map(|reach| format!("{reach}; three votes are needed"))
     );
 }
 
@@ -569,11 +569,7 @@ fn leader_stops_with_a_command(millis: u64, is_copied: bool) -> Fixture {
 #[test]
 fn retry_that_a_session_recognizes_is_reported_as_applied_once() {
     let story = leader_stops_with_a_command(30, true);
-    assert!(
-        story
-            .why("x+1 is applied only once")
-            .contains("answers with the saved result")
-    );
+    assert!(story.why("x+1 is applied only once").contains("skips the second"));
 }
 
 #[test]
@@ -583,7 +579,7 @@ fn story_says_who_answers_the_client_after_a_leader_change() {
     assert!(
         story
             .why(&format!("{leader} answers the client"))
-            .starts_with("A had accepted x+1 first")
+            .starts_with("A had accepted x+1, but")
     );
 }
 

@@ -108,7 +108,7 @@ impl Traffic {
             EventKind::WritesStalled { since } => {
                 self.is_stalled = true;
                 // The client notices late. By then the caption may be about the election that ends the outage.
-                if is_repetition || election_at >= Some(*since) {
+                if is_repetition || election_at >= Some(*since) || network.has_only_slowed(*since) {
                     return None;
                 }
                 let (write, name) = self.write.as_ref()?;
@@ -125,7 +125,10 @@ impl Traffic {
                 }
                 self.resumed = Some(record.id);
                 let is_safe = cluster.violations().all(|(event, _)| event > record.id);
-                texts::resumed(record.at.since(*since), is_safe)
+                match is_safe && network.has_only_slowed(*since) {
+                    true => texts::slowed(record.at.since(*since)),
+                    false => texts::resumed(record.at.since(*since), is_safe),
+                }
             }
             _ => return None,
         };
@@ -170,7 +173,7 @@ fn line_of(record: &Record, content: LineContent) -> Line {
         id: record.id,
         event: record.id,
         at: record.at,
-        content,
+        content: content.without_marks(),
         is_request: false,
         has_causes: !record.causes.as_slice().is_empty(),
         writes: None,
@@ -185,7 +188,7 @@ pub(super) fn join(older: &Line, newer: &Line) -> Option<Line> {
     writes.without.retain(|node| before.without.contains(node));
     Some(Line {
         id: older.id,
-        content: texts::confirmed(&writes, newer.content.term),
+        content: texts::confirmed(&writes, newer.content.term).without_marks(),
         writes: Some(writes),
         ..*newer
     })

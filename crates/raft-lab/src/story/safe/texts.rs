@@ -2,8 +2,8 @@
 
 use super::{lacking, rank};
 use crate::i18n::Text;
+use crate::nouns::plain_names as names;
 use crate::say;
-use crate::story::texts::names;
 use raft_sim::LogId;
 use raft_sim::given::Table;
 

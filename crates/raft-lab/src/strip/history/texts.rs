@@ -2,8 +2,8 @@
 
 use super::Verdict;
 use crate::i18n::Text;
+use crate::nouns::plain_names as names;
 use crate::say;
-use crate::story::texts::names;
 use crate::strip::Panel;
 use crate::strip::logs::{Logs, Row};
 use raft_sim::given::{Election, Holder, Refutation, Table};

@@ -2,10 +2,15 @@
 
 use super::frame;
 use crate::Lab;
+use crate::conditions::sets_conditions;
+use crate::nouns::Marked;
 use crate::playback::clock::Speed;
+use crate::story::caption::Caption;
 use crate::story::tests::judge::facts::Facts;
 use crate::story::tests::judge::{self, Clause, Kind};
 use raft_sim::{Action, EventId, NodeId};
+use regex_lite::Regex;
+use std::sync::LazyLock;
 
 /// The frames that a glance at a caption takes.
 const GLANCE_FRAMES: u32 = 17;
@@ -30,6 +35,18 @@ impl Reader {
         let is_early = frames.is_some_and(|frames| frames < GLANCE_FRAMES) && lab.speed() == Speed::AUTO;
         (has_changed && is_early).then(|| format!("changed while read: {before} [{after}]"))
     }
+}
+
+/// Returns a finding for each word outside the marks that looks like a node or a command.
+pub(super) fn unmarked_nouns(caption: &Caption) -> Vec<String> {
+    static NOUN: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r"(^| )[A-K]($|[ ,.;:'])|\w[=+]\d|[\x01-\x03]").unwrap());
+    static ARTICLE: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"(^|\. )A (second|client|majority|node|new|pre-vote|leader|message|heartbeat) ").unwrap()
+    });
+    let plain = (caption.marked.iter().flat_map(Marked::pieces)).filter(|(_, noun)| noun.is_none());
+    let plain = plain.filter(|(text, _)| NOUN.is_match(&ARTICLE.replace_all(text, "")));
+    plain.map(|(text, _)| format!("unmarked noun: {text}")).collect()
 }
 
 fn text(lab: &Lab) -> String {
@@ -105,8 +122,9 @@ impl Audience {
             );
         }
         let has_faults = facts.has_cuts() || !facts.nodes(|node| !facts.runs(node)).is_empty();
-        // The first election needs no fault.
-        self.owes_cause = !has_faults && self.leader.is_some();
+        // The first election needs no fault, and a preset ends none.
+        let is_preset = facts.actions().next().is_some_and(sets_conditions);
+        self.owes_cause = !has_faults && self.leader.is_some() && !is_preset;
         self.unanswered = Some((self.frames, caption));
         // The answer to a repeated gesture reads as before.
         if lab.caption().line != self.line {
@@ -133,6 +151,7 @@ impl Audience {
             self.leader = leader;
         }
         self.findings.extend(judge::findings(&lab.caption(), cluster));
+        self.findings.extend(unmarked_nouns(&lab.caption()));
         let clauses = judge::clauses(&lab.caption(), cluster);
         // A caption about a restless cluster stands for all its leaders.
         let announces = |clause: &Clause| {

@@ -1,7 +1,8 @@
-//! A sweep over visitors who ignore the invitations: any node, link or split, at any moment, healed soon or late, with
-//! writes on or off, on three to seven nodes.
+//! A sweep over visitors who ignore the invitations: any node, link, split or preset, at any moment, healed soon or late,
+//! with writes on or off, on three to seven nodes.
 //!
-//! `RAFTARIUM_VISITS` sets the number of visits. With `--no-capture`, `RAFTARIUM_VISIT=SEED` prints the captions of one.
+//! `RAFTARIUM_VISITS` sets the number of visits, and `RAFTARIUM_FIRST_VISIT` the first seed. With `--no-capture`,
+//! `RAFTARIUM_VISIT=SEED` prints the captions of one.
 
 use super::visit::{Visit, number_in};
 use super::*;
@@ -10,13 +11,15 @@ use crate::story::tests::judge::tally::Tally;
 #[test]
 fn any_gesture_gets_a_true_answer() {
     let only = number_in("RAFTARIUM_VISIT");
+    let first = number_in("RAFTARIUM_FIRST_VISIT").unwrap_or(0);
     let seeds = only.map_or(
-        0..number_in("RAFTARIUM_VISITS").unwrap_or(sweep::cases(120)),
+        first..first + number_in("RAFTARIUM_VISITS").unwrap_or(sweep::cases(120)),
         |seed| seed..seed + 1,
     );
     let mut tally = Tally::default();
     for seed in seeds {
         let mut visit = Visit::new(seed, only.is_some());
+        visit.tries_all = true;
         visit.arrive();
         tally.add(&seed.to_string(), visit.play(false));
     }
@@ -44,4 +47,22 @@ fn first_click_on_each_link_says_what_follows() {
         lab.act_all(caption.remedy.unwrap().actions);
         assert!(lab.caption().why.contains("no longer hears A"));
     }
+}
+
+#[test]
+fn german_captions_mark_their_nouns_too() {
+    crate::i18n::set_language(crate::i18n::Language::German);
+    let mut tally = Tally::default();
+    for seed in 0..number_in("RAFTARIUM_VISITS").unwrap_or(sweep::cases(24)) {
+        let mut visit = Visit::new(seed, false);
+        visit.tries_all = true;
+        visit.arrive();
+        // The judge reads only English.
+        let findings = visit.play(seed % 2 == 0).into_iter();
+        tally.add(
+            &seed.to_string(),
+            findings.filter(|finding| finding.starts_with("unmarked")),
+        );
+    }
+    tally.assert_empty();
 }

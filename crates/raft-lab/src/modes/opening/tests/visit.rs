@@ -3,8 +3,11 @@
 use super::audience::Audience;
 use super::*;
 use crate::actions::client;
+use crate::actions::control::choose_preset;
 use crate::command::Command;
 use crate::conditions::default_run;
+use crate::conditions::presets::Preset;
+use crate::modes::faults::Undo;
 use crate::story::tests::judge::facts::Facts;
 use raft_sim::Settings;
 use raft_sim::raft::random::mix;
@@ -16,6 +19,8 @@ pub(crate) struct Visit {
     audience: Audience,
     seed: u64,
     draws: u64,
+    /// True if the visitor also repairs everything at once, chooses presets, and draws several lines.
+    pub(super) tries_all: bool,
 }
 
 impl Visit {
@@ -25,6 +30,7 @@ impl Visit {
             audience: Audience::new(prints),
             seed,
             draws: 0,
+            tries_all: false,
         }
     }
 
@@ -58,10 +64,21 @@ impl Visit {
     fn gesture(&mut self) {
         let (node, other, choice) = (self.node(), self.node(), self.below(12));
         let side: Vec<_> = (0..=self.below(3)).map(|_| self.node()).collect();
+        let extra = if self.tries_all { self.below(16) } else { u64::MAX };
+        let preset = self
+            .tries_all
+            .then(|| Preset::ALL[usize::try_from(self.below(4)).unwrap()]);
         let (lab, before) = (&mut self.lab, self.audience.actions);
         let facts = Facts(lab.cluster());
         let (leader, stopped) = (lab.cluster().leader(), facts.nodes(|node| !facts.runs(node)));
+        let undo = Undo::of(lab.run());
         match choice {
+            _ if extra < 3 && undo.is_some() => lab.act_all(undo.unwrap().actions()),
+            _ if extra == 3 && !lab.is_in_opening() => choose_preset(lab, preset.unwrap()),
+            _ if extra == 4 => {
+                lab.partition(&facts.nodes(|node| side.contains(&node)), None);
+                lab.partition(&[node], None);
+            }
             0..=4 if facts.has_cuts() => lab.act_all([Action::MendAll]),
             0..=4 if !stopped.is_empty() => lab.act_all([Action::Restart { node: stopped[0] }]),
             0 => lab.act_all(leader.map(|node| Action::Stop { node })),

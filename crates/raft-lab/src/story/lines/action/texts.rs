@@ -4,10 +4,11 @@ use crate::conditions::rule::Rule;
 use crate::conditions::texts::rule_name;
 use crate::format::with_capital;
 use crate::i18n::{Language, Text, language};
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::lines::LineContent;
 use crate::story::texts::{YOU, names, was_leader};
-use raft_sim::{Action, MessageId, NodeId, Term, node_name, story};
+use raft_sim::{Action, MessageId, NodeId, Term, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
 /// changed, `sides` are the groups of a split network, and `leader_term` is the term in which the node was leader.

@@ -2,12 +2,13 @@
 
 use crate::format::{span, with_capital};
 use crate::i18n::Text;
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::lines::late_effect::{Fault, texts as late};
 use crate::story::lines::logs::Write;
 use crate::story::texts::{names, plural};
 use raft_sim::raft::{Configuration, RoleReason};
-use raft_sim::{Index, Micros, NodeId, node_name};
+use raft_sim::{Index, Micros, NodeId};
 
 pub(super) const STEPS_DOWN: Text = Text::new("steps down", "tritt zurück");
 pub(super) fn repairs(follower: NodeId) -> String {
@@ -86,8 +87,8 @@ fn reason_to_step_down(why: RoleReason, is_disrupted: bool) -> String {
         RoleReason::HigherTerm { from, theirs, .. } if is_disrupted => {
             let from = node_name(from);
             say!(
-                "Failed elections took {from} to term {theirs}. All adopt that term, but only an up-to-date log can win it. Pre-vote prevents this",
-                "Erfolglose Wahlen brachten {from} bis Term {theirs}. Alle übernehmen ihn, aber nur ein aktuelles Log kann gewinnen. Eine Vorabstimmung verhindert das"
+                "Failed elections took {from} to term {theirs}. All adopt that term, but only an up-to-date log can win it",
+                "Erfolglose Wahlen brachten {from} bis Term {theirs}. Alle übernehmen ihn, aber nur ein aktuelles Log kann gewinnen"
             )
         }
         RoleReason::HigherTerm { from, theirs, .. } => {
@@ -109,6 +110,8 @@ fn reason_to_step_down(why: RoleReason, is_disrupted: bool) -> String {
         _ => String::new(),
     }
 }
+pub(super) const PRE_VOTE_PREVENTS: Text =
+    Text::new(". Pre-vote prevents this", ". Eine Vorabstimmung verhindert das");
 pub(super) const ANSWERS_LATE: Text = Text::new("answers clients late", "antwortet Clients spät");
 pub(super) fn committed_before(entry: Index, waited: Micros) -> String {
     let waited = span(waited);
@@ -253,7 +256,10 @@ mod tests {
         })
         .unwrap();
         let before = [[1, 2, 3].map(NodeId).to_vec(), Vec::new()];
-        assert_eq!(members(&before, &after), "C is a learner without a vote");
+        assert_eq!(
+            crate::nouns::plain(&members(&before, &after)),
+            "C is a learner without a vote"
+        );
     }
 
     #[test]
@@ -265,6 +271,9 @@ mod tests {
         })
         .unwrap();
         let before = [vec![NodeId(1), NodeId(2)], vec![NodeId(3), NodeId(4)]];
-        assert_eq!(members(&before, &after), "D leaves the cluster");
+        assert_eq!(
+            crate::nouns::plain(&members(&before, &after)),
+            "D leaves the cluster"
+        );
     }
 }

@@ -1,9 +1,10 @@
 //! Texts about followers that catch up.
 
 use crate::i18n::Text;
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::texts::{names, number, plural};
-use raft_sim::{NodeId, node_name};
+use raft_sim::NodeId;
 
 pub(super) fn is_catching_up(nodes: usize) -> &'static str {
     plural(

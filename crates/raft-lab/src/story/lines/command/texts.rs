@@ -2,23 +2,24 @@
 
 use crate::format::shortened;
 use crate::i18n::{Text, language};
+use crate::nouns::{self, node_name};
 use crate::say;
-use crate::story::entry::short;
+use crate::story::entry::command_text;
 use crate::story::texts::{CAN_PLURAL, CAN_SINGULAR, are_needed, names, number, plural};
 use raft_sim::kv::ClientRequest;
 use raft_sim::story::and;
-use raft_sim::{EntryText, LogId, NodeId, Term, node_name};
+use raft_sim::{LogId, NodeId, Term};
 
 /// The maximum length of a command in a sentence, in characters. Longer commands are shortened.
 const NAME_CHARS_MAX: usize = 24;
 
 pub(in super::super) fn command(ask: Option<&ClientRequest>, written: &str) -> String {
-    let name = match ask {
-        Some(ClientRequest::Command(command)) => short(&EntryText::Command(command.clone())),
-        Some(ClientRequest::Get { key }) => key.clone(),
-        Some(ClientRequest::Register) | None => written.trim().to_owned(),
-    };
-    shortened(&name, NAME_CHARS_MAX)
+    let shorten = |name: &str| shortened(name, NAME_CHARS_MAX);
+    match ask {
+        Some(ClientRequest::Command(command)) => nouns::command(&shorten(&command_text(command))),
+        Some(ClientRequest::Get { key }) => shorten(key),
+        Some(ClientRequest::Register) | None => shorten(&written.trim().replace(char::is_control, " ")),
+    }
 }
 
 pub(super) fn sends(command: &str, node: NodeId) -> String {

@@ -1,9 +1,10 @@
 //! Texts for what follows from a gesture.
 
 use crate::i18n::Text;
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::texts::{names, number};
-use raft_sim::{NodeId, node_name};
+use raft_sim::NodeId;
 
 pub(super) const NOTHING_CHANGES: Text = Text::new(
     "Nothing changes: followers talk only to the leader",
@@ -44,6 +45,13 @@ pub(super) fn reaches_all(leader: NodeId) -> String {
         "{leader} reaches every running node again",
         "{leader} erreicht wieder alle laufenden Knoten"
     )
+}
+pub(super) fn are_back(nodes: &[NodeId]) -> String {
+    let who = names(nodes);
+    match nodes {
+        [_] => say!("{who} is back", "{who} ist zurück"),
+        _ => say!("{who} are back", "{who} sind zurück"),
+    }
 }
 pub(super) fn cannot_vote(a: NodeId, b: NodeId) -> String {
     let (a, b) = (node_name(a), node_name(b));

@@ -1,11 +1,12 @@
 //! Texts for elections.
 
 use crate::i18n::{Text, language};
+use crate::nouns::node_name;
 use crate::say;
-use crate::story::texts::{CAN_PLURAL, CAN_SINGULAR, names, number, plural};
+use crate::story::texts::{names, number, plural};
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::story::and;
-use raft_sim::{NodeId, Term, node_name};
+use raft_sim::{NodeId, Term};
 
 pub(super) fn starts_election(nodes: usize) -> &'static str {
     plural(
@@ -61,6 +62,7 @@ pub(super) const ASKS_TO_TAKE_OVER: Text = Text::new(
     "asks whether it could take over",
     "fragt, ob er übernehmen könnte",
 );
+pub(super) const ASKS_TO_WIN: Text = Text::new("asks whether it could win", "fragt, ob er gewinnen könnte");
 pub(super) fn pre_vote_reason(leader: NodeId, why: RoleReason) -> String {
     let leader = node_name(leader);
     match why {
@@ -142,21 +144,24 @@ pub(super) fn none_reaches_enough(needed: u32) -> String {
         "Kein Kandidat erreicht genug Stimmberechtigte; {needed}"
     )
 }
-pub(super) fn too_few_in_reach(reach: &[NodeId], needed: u32) -> String {
-    let (who, needed) = (names(reach), votes_needed(needed));
-    let can = plural(reach.len(), CAN_SINGULAR, CAN_PLURAL);
-    say!(
-        "Only {who} {can} vote; {needed}",
-        "Nur {who} {can} abstimmen; {needed}"
-    )
+pub(super) fn too_few_in_reach(candidate: NodeId, reach: &[NodeId], needed: u32) -> String {
+    let others = Vec::from_iter(reach.iter().copied().filter(|node| *node != candidate));
+    let (candidate, who, needed) = (node_name(candidate), names(&others), votes_needed(needed));
+    match others[..] {
+        [] => say!(
+            "{candidate} reaches nobody; {needed}",
+            "{candidate} erreicht niemanden; {needed}"
+        ),
+        _ => say!(
+            "{candidate} reaches only {who}; {needed}",
+            "{candidate} erreicht nur {who}; {needed}"
+        ),
+    }
 }
 /// `named` is the winner, if "it" could mean another node.
 pub(super) fn voted(votes: &[NodeId], others: &[NodeId], named: Option<NodeId>) -> String {
     let who = names(votes);
-    let it = named.map_or_else(
-        || Text::new("it", "ihn").to_owned(),
-        |node| node_name(node).to_string(),
-    );
+    let it = named.map_or_else(|| Text::new("it", "ihn").to_owned(), |node| node_name(node));
     let mut text = match votes {
         [] => Text::new("Its own vote was enough", "Seine eigene Stimme hat genügt").to_owned(),
         [_] => say!("{who} voted for {it}", "{who} hat für {it} gestimmt"),
@@ -290,16 +295,17 @@ pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusa
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::nouns::plain;
 
     #[test]
     fn a_single_needed_vote_is_singular() {
         assert_eq!(
-            too_few_in_reach(&[NodeId(1)], 1),
-            "Only A can vote; one vote is needed"
+            plain(&too_few_in_reach(NodeId(1), &[NodeId(1)], 1)),
+            "A reaches nobody; one vote is needed"
         );
         let votes = [(NodeId(1), 1), (NodeId(2), 1)];
         assert_eq!(
-            split_votes(&votes, 1),
+            plain(&split_votes(&votes, 1)),
             "A and B got one vote each; one vote is needed"
         );
     }
@@ -308,7 +314,11 @@ mod tests {
     fn voter_that_voted_for_itself_is_not_named_twice() {
         let refused = |voters: &[u32]| {
             let voters: Vec<_> = voters.iter().copied().map(NodeId).collect();
-            refused_vote(&voters, NodeId(1), VoteRefusal::AlreadyVoted { vote: NodeId(2) })
+            plain(&refused_vote(
+                &voters,
+                NodeId(1),
+                VoteRefusal::AlreadyVoted { vote: NodeId(2) },
+            ))
         };
         assert_eq!(refused(&[2]), "B has voted for itself");
         assert_eq!(refused(&[3]), "C has voted for B");

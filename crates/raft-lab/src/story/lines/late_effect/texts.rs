@@ -1,8 +1,8 @@
 //! Texts that name an earlier fault as the cause.
 
 use super::Fault;
+use crate::nouns::node_name;
 use crate::say;
-use raft_sim::node_name;
 
 fn name(fault: Fault) -> String {
     match fault {
@@ -36,18 +36,29 @@ pub(in super::super) fn left_no_leader(fault: Fault) -> String {
     )
 }
 
+fn because_of(fault: Fault) -> String {
+    match fault {
+        Fault::Split => say!("Because of the split,", "Wegen der Trennung"),
+        Fault::CutLink => say!("Because of the cut link,", "Wegen der getrennten Verbindung"),
+        Fault::Stop(node) => {
+            let node = node_name(node);
+            say!("Because {node} was stopped,", "Weil {node} gestoppt war,")
+        }
+    }
+}
+
 pub(in super::super) fn kept_heartbeats_away(fault: Fault) -> String {
-    let fault = name(fault);
+    let because = because_of(fault);
     say!(
-        "{fault} kept heartbeats away for too long",
-        "{fault} hat Heartbeats zu lange ferngehalten"
+        "{because} no heartbeat came in time",
+        "{because} kam kein Heartbeat rechtzeitig an"
     )
 }
 
 pub(in super::super) fn kept_majority_away(fault: Fault) -> String {
-    let fault = name(fault);
+    let because = because_of(fault);
     say!(
-        "{fault} kept it from a majority for too long",
-        "{fault} hat ihn zu lange von einer Mehrheit abgeschnitten"
+        "{because} no majority answered in time",
+        "{because} hat keine Mehrheit rechtzeitig geantwortet"
     )
 }

@@ -1,11 +1,12 @@
 //! Texts for the lines about retries.
 
+use crate::nouns::node_name;
 use crate::say;
 use crate::story::lines::command::Entry;
 use crate::story::lines::{LineContent, State};
 use crate::story::texts::{CLIENT, names};
 use raft_sim::kv::Answer;
-use raft_sim::{Index, NodeId, node_name};
+use raft_sim::{Index, NodeId};
 
 pub(super) fn retried(name: &str, asked: NodeId, is_silent: bool) -> LineContent {
     let asked = node_name(asked);
@@ -63,8 +64,8 @@ pub(super) fn answered(name: &str, node: NodeId, first: NodeId) -> LineContent {
         subject: names(&[node]),
         says: say!("answers the client", "antwortet dem Client"),
         why: say!(
-            "{first} had accepted {name} first. Another node answers only because the client asked again",
-            "Zuerst hatte {first} {name} angenommen. Ein anderer Knoten antwortet nur, weil der Client erneut gefragt hat"
+            "{first} had accepted {name}, but did not confirm it, so the client asked again",
+            "{first} hatte {name} angenommen, aber nicht bestätigt, also hat der Client erneut gefragt"
         ),
         ..LineContent::default()
     }
@@ -81,8 +82,8 @@ pub(super) fn repeated(name: &str, committed: &[Index], entry: &Entry, deduplica
         return LineContent {
             says: say!("is applied only once", "wird nur einmal angewendet"),
             why: say!(
-                "Entry {again} has the serial number of entry {first}, so {leader} answers with the saved result",
-                "Eintrag {again} hat die Seriennummer von Eintrag {first}, also antwortet {leader} mit dem gemerkten Ergebnis"
+                "The client sent it twice, so entries {first} and {again} both hold it. {leader} skips the second",
+                "Der Client hat es zweimal geschickt, also steht es in den Einträgen {first} und {again}. {leader} überspringt den zweiten"
             ),
             ..content
         };

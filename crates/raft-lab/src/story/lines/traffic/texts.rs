@@ -50,6 +50,19 @@ pub(super) fn stalled(write: &str, cause: Option<Fault>) -> LineContent {
     }
 }
 
+pub(super) fn slowed(wait: Micros) -> LineContent {
+    let wait = hundredths(wait);
+    LineContent {
+        subject: WRITES.into(),
+        says: say!("take longer", "dauert länger"),
+        why: say!(
+            "The client waited {wait} for one",
+            "Der Client hat einmal {wait} gewartet"
+        ),
+        ..LineContent::default()
+    }
+}
+
 /// `is_safe` is true if the simulator has found no violation, which the loss of a confirmed write would be.
 pub(super) fn resumed(outage: Micros, is_safe: bool) -> LineContent {
     let outage = hundredths(outage);

@@ -2,17 +2,20 @@
 
 use super::Kind::{Cause, Effect, Leader, Plain, Trouble};
 use super::{Case, Claim};
+use crate::conditions::rule::current_settings;
+use crate::conditions::sets_conditions;
 use raft_sim::raft::RoleReason;
-use raft_sim::{Action, Event, EventKind, NodeId, Observed, Role};
+use raft_sim::{Action, Event, EventKind, Instant, NodeId, Observed, Role, SubmissionState};
 
-/// For a rule of Raft or of the page, which holds in every cluster.
-const RULE: fn(&Case) -> bool = |_| true;
+/// For a clause that explains the drawing, and claims nothing about the cluster.
+const LEGEND: fn(&Case) -> bool = |_| true;
 
 #[rustfmt::skip]
 pub(super) const CLAIMS: &[Claim] = &[
     // The opening.
     (Plain, "First, the nodes elect a leader", |c| c.facts.leaders().is_empty()),
-    (Plain, "Each ring is a timer|Watch for the first to run out|A new term has a new color", RULE),
+    (Plain, "Each ring is a timer|A new term has a new color", LEGEND),
+    (Plain, "Watch for the first to run out|The first node whose election timer runs out starts an election", |c| c.facts.nodes(|node| c.facts.campaigns(node) || c.facts.leads(node)).is_empty()),
     (Effect, "N asks the others for their votes|N asks for votes", |c| c.facts.campaigns(c.node(0))),
     (Plain, "Its timer ran out, so it begins term #", |c| c.subject(|node| timed_out(c, node) && c.facts.term(node) == c.number(0))),
     (Plain, "Its timer ran out first", |c| c.subject(|node| timed_out(c, node))),
@@ -20,19 +23,21 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "It needs # of the # votes, counting its own", counts_majority),
     (Leader, "N is the leader|N takes over|N sends heartbeats|N is still the leader", |c| c.facts.leads(c.node(0))),
     (Plain, "It marks the start of term # in every log", |c| c.subject(|node| c.facts.term(node) == c.number(0))),
-    (Plain, "Each dot refills a timer, so nobody starts an election|Every write goes through the leader", RULE),
+    (Plain, "Each dot refills a timer, so nobody starts an election", |c| c.facts.nodes(|node| c.facts.campaigns(node)).is_empty()),
+    (Plain, "Every write goes through the leader", |c| c.subject(|node| c.facts.leads(node))),
     (Plain, "It stays dashed until N knows of # copies: a majority", |c| c.number(0) == c.facts.majority()),
     (Plain, "It now survives even if any # nodes fail", |c| c.facts.nodes(|node| c.facts.has(node, c.command())).len() as u64 > c.number(0)),
-    (Plain, "This is slow motion: each write takes a tenth of a second", RULE),
+    (Plain, "This is slow motion: each write takes a tenth of a second", |c| c.facts.0.submissions().any(|one| {
+        matches!(one.state, SubmissionState::Done { at, .. } if (50_000..150_000).contains(&at.since(one.since).0))
+    })),
     (Effect, "Writes stop, and the timers run down", |c| c.facts.leaders().is_empty()),
     (Effect, "The cluster has a leader again, and CMD is still there", |c| c.subject(|node| c.facts.has(node, c.command()))),
     (Effect, "The leader will send what it has missed", |c| c.subject(|node| hears_leader(c, node))),
     (Effect, "Too few nodes are running", |c| running(c) < c.facts.majority()),
     (Plain, "It takes # to elect or commit", |c| c.number(0) == c.facts.majority()),
-    (Plain, "Click or tap a stopped node to restart it", RULE),
+    (Plain, "Click or tap a stopped node to restart it", |c| running(c) < c.facts.0.nodes().into()),
     (Plain, "The client waits", |c| c.facts.0.is_writing()),
     (Plain, "All nodes are followers, and there is no leader yet", |c| c.facts.nodes(|node| !c.facts.is(node, Role::Follower)).is_empty()),
-    (Plain, "The first node whose election timer runs out starts an election", RULE),
     (Plain, "The cluster starts with empty logs", |c| c.facts.nodes(|node| c.facts.0.entry(node, raft_sim::Index(1)).is_some()).is_empty()),
 
     // Gestures.
@@ -43,18 +48,22 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "The link between N and N is cut", |c| c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "You healed the link between N and N|The link between N and N is healed", |c| !c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "You cut # links|# links are cut|This page has cut a link", |c| c.facts.has_cuts()),
-    (Plain, "You healed # links|# links are healed", RULE),
+    (Plain, "You healed # links|# links are healed", |c| c.facts.actions().filter(|action| matches!(action, Action::MendBoth { .. })).count() as u64 >= c.number(0)),
     (Plain, "(You|This page has) split the network|The network is split", |c| c.facts.has_cuts()),
     (Plain, "(You|This page has) healed all links|All links are healed|No link is cut", |c| !c.facts.has_cuts()),
     (Plain, "NS on one side|NS on the other", |c| is_side(c, 0)),
     (Plain, r"The groups are NS \| NS( \| NS)?( \| NS)?( \| NS)?( \| NS)?( \| NS)?", |c| (0..c.words.nodes.len()).all(|gap| is_side(c, gap))),
-    (Plain, "It keeps only what is on its disk|It starts with what is on its disk|They start with what is on their disks", RULE),
+    (Plain, "It keeps only what is on its disk", |c| c.subject(|node| !c.facts.runs(node) && c.facts.0.machine(node).is_none_or(|state| state.iter().next().is_none()))),
+    (Plain, "It starts with what is on its disk|They start with what is on their disks", |c| !c.subjects().is_empty() && c.subjects().iter().all(|node| was_just_restarted(c, *node))),
+    (Effect, "NS (is|are) back", |c| c.all(0, |node| c.facts.runs(node) && was_just_restarted(c, node))),
     (Plain, "It was leader of term #", |c| c.subject(|node| c.facts.has_won(node, c.number(0)))),
-    (Plain, "The rings are timers: when one runs out, its node starts an election", RULE),
+    (Plain, "The rings are timers: when one runs out, its node starts an election", LEGEND),
 
     // What follows from them.
     (Effect, "Nothing changes for N and N: followers talk only to the leader", |c| (0..2).all(|gap| follows(c, c.node(gap)))),
-    (Effect, "Nothing changes: followers talk only to the leader", |c| c.facts.nodes(|node| c.facts.runs(node) && !follows(c, node)).len() == 1),
+    (Effect, "Nothing changes: followers talk only to the leader", |c| {
+        c.facts.nodes(|node| c.facts.runs(node) && !follows(c, node)).len() == 1 && c.facts.nodes(|node| was_just_restarted(c, node)).is_empty()
+    }),
     (Plain, "Try a link of N", |c| c.facts.working_leader() == Some(c.node(0))),
     (Effect, "Nothing changes, because N is not running", |c| !c.facts.runs(c.node(0))),
     (Effect, "N no longer hears N", |c| !c.facts.can_talk(c.node(0), c.node(1)) && c.facts.leads(c.node(1))),
@@ -68,12 +77,15 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "There is no leader, and it takes # votes to elect one", |c| c.facts.leaders().is_empty() && c.number(0) == c.facts.majority()),
 
     // Elections.
-    (Trouble, "N starts an election", |c| c.facts.campaigns(c.node(0))),
+    (Trouble, "N starts an election", |c| {
+        // A pre-vote that can succeed is the first half of an election.
+        c.facts.is(c.node(0), Role::Candidate) || c.facts.campaigns(c.node(0)) && c.facts.has_majority(c.node(0))
+    }),
     (Trouble, "NS start an election", |c| c.all(0, |node| timed_out(c, node) && c.facts.runs(node)) && !c.facts.nodes(|node| c.facts.campaigns(node)).is_empty()),
     (Plain, "Term # had no winner, and its timer ran out", |c| c.facts.nodes(|node| c.facts.has_won(node, c.number(0))).is_empty()),
     (Plain, "It did not hear from a leader before its election timer ran out", |c| c.subject(|node| timed_out(c, node))),
     (Plain, "They did not hear from a leader before their election timers ran out", |c| are_several(c) && c.subjects().iter().all(|node| timed_out(c, *node))),
-    (Trouble, "N asks whether it could take over", |c| c.facts.is(c.node(0), Role::PreCandidate)),
+    (Trouble, "N asks whether it could (take over|win)", |c| c.facts.is(c.node(0), Role::PreCandidate)),
     (Plain, "It hears nothing from N|This pre-vote raises no term", |c| c.subject(|node| timed_out(c, node))),
     (Effect, "N is refused", |c| !c.facts.leads(c.node(0)) && !c.facts.is(c.node(0), Role::Candidate) && was_refused(c, c.node(0))),
     (Plain, "Its log is behind, so N stays leader", |c| c.facts.leads(c.node(0)) && c.subject(|node| c.facts.last(node) < c.facts.last(c.node(0)))),
@@ -101,33 +113,47 @@ pub(super) const CLAIMS: &[Claim] = &[
         got.all(|(gap, votes)| (*votes < c.facts.majority() || c.facts.deviates()) && c.all(gap, |node| has_counted(c, node, *votes)))
     }),
     (Plain, "# votes are needed|# are needed|needed: #", |c| c.number(0) == c.facts.majority()),
-    (Plain, "Their timers ran out too close together", RULE),
-    (Effect, "Only NS can (vote|store it)", |c| c.words.nodes[0].iter().any(|node| c.facts.reach(*node) == c.words.nodes[0])),
+    (Plain, "Their timers ran out too close together", |c| c.facts.nodes(|node| {
+        c.facts.events(node).any(|event| matches!(event, Event::RoleChanged { to: Role::Candidate, term, .. } if c.title.numbers == [term.0]))
+    }).len() > 1),
+    (Effect, "N reaches nobody", |c| c.facts.reach(c.node(0)) == [c.node(0)]),
+    (Effect, "N reaches only NS", |c| c.facts.nodes(|node| node != c.node(0) && c.facts.can_talk(c.node(0), node)) == c.words.nodes[1]),
+    (Effect, "Only NS can store it", |c| c.words.nodes[0].iter().any(|node| c.facts.reach(*node) == c.words.nodes[0])),
     (Effect, "No candidate can reach enough voters", |c| c.subjects().iter().all(|node| !c.facts.has_majority(*node))),
     (Plain, "Too few nodes answer", |c| c.subjects().iter().all(|node| !c.facts.leads(*node))),
     (Effect, "Its link to N is cut", |c| c.subjects().iter().any(|node| c.facts.is_cut(*node, c.node(0)))),
     (Effect, "N gives up its election", |c| c.all(0, |node| !c.facts.leads(node))),
     (Plain, "It has heard from N", |c| c.subject(|node| c.facts.events(node).any(|event| matches!(event, Event::FollowsLeader { leader, .. } if *leader == c.node(0))))),
-    (Plain, "A pre-vote raises no term, so nobody was disturbed", RULE),
+    (Plain, "A pre-vote raises no term, so nobody was disturbed", |c| c.subject(|node| last_campaign(c, node) == Some(Role::PreCandidate))),
     (Trouble, "N steps down", |c| !c.facts.leads(c.node(0))),
     (Leader, "N has won term #", |c| c.facts.has_won(c.node(0), c.number(0))),
     (Plain, "Failed elections took N to term #", |c| c.facts.term(c.node(0)) >= c.number(0)),
-    (Plain, "All adopt that term, but only an up-to-date log can win it|Pre-vote prevents this", RULE),
+    (Plain, "All adopt that term, but only an up-to-date log can win it", |c| c.subject(|node| has_changed_role(c, node, |why| matches!(why, RoleReason::HigherTerm { .. })))),
+    (Plain, "Pre-vote prevents this", |c| c.facts.records().find_map(|record| match record.what {
+        EventKind::Node(Event::RoleChanged { from, to: Role::Candidate, .. }) => Some(from != Role::PreCandidate),
+        _ => None,
+    }) == Some(true)),
     (Plain, "It has not heard from a majority for too long", |c| c.subject(|node| lost_quorum(c, node))),
 
     // Late effects.
     (Cause, "The (split|cut link) has left the nodes without a leader", |c| c.facts.has_acted(is_cut) && c.facts.leaders().is_empty()),
     (Cause, "Stopping N has left the nodes without a leader", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) }) && c.facts.leaders().is_empty()),
-    (Cause, "The split (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
-    (Cause, "The cut link (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(is_cut)),
-    (Cause, "Stopping N (has delayed CMD, so the client keeps trying|led to an election|kept .*)", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) })),
+    (Cause, "The split (has delayed CMD, so the client keeps trying|led to an election)", |c| c.facts.has_acted(is_cut)),
+    (Cause, "The cut link (has delayed CMD, so the client keeps trying|led to an election)", |c| c.facts.has_acted(is_cut)),
+    (Cause, "Stopping N (has delayed CMD, so the client keeps trying|led to an election)", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) })),
+
+    (Cause, "Because of the (split|cut link), no (heartbeat came|majority answered) in time", |c| c.facts.has_acted(is_cut) && has_waited_in_vain(c)),
+    (Cause, "Because N was stopped, no (heartbeat came|majority answered) in time", |c| c.facts.has_acted(|action| *action == Action::Stop { node: c.node(0) }) && has_waited_in_vain(c)),
 
     // States.
     (Effect, "No majority: # of # nodes (is|are) running", |c| c.words.numbers == [running(c), c.facts.0.nodes().into()] && running(c) < c.facts.majority()),
-    (Effect, "No majority: no node reaches more than # of # nodes, including itself", |c| {
-        c.facts.0.node_ids().map(|node| c.facts.reach(node).len() as u64).max() == Some(c.number(0)) && c.number(0) < c.facts.majority()
+    (Effect, "No node has enough links left: a majority takes # nodes", |c| c.facts.nodes(|node| c.facts.has_majority(node)).is_empty() && c.number(0) == c.facts.majority()),
+    (Effect, "There are # groups, and none has the # running nodes of a majority", |c| {
+        let groups = c.facts.groups();
+        let is_small = |group: &Vec<NodeId>| (group.iter().filter(|node| c.facts.runs(**node)).count() as u64) < c.number(1);
+        c.words.numbers == [groups.len() as u64, c.facts.majority()] && groups.iter().all(is_small)
     }),
-    (Plain, "Without a majority, no leader can be elected and nothing can be committed", RULE),
+    (Plain, "Without a majority, no leader can be elected and nothing can be committed", |c| c.facts.nodes(|node| c.facts.has_majority(node)).is_empty()),
     (Leader, "There are # leaders, but only N can commit", |c| {
         c.facts.leaders().len() as u64 == c.number(0) && c.facts.working_leader() == Some(c.node(0))
     }),
@@ -143,16 +169,18 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "N cannot commit, and will not step down", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
     (Plain, "N could win an election, but still hears N", |c| c.facts.can_win(c.node(0)) && c.facts.can_talk(c.node(0), c.node(1))),
     (Effect, "No node can win an election|Those that reach a majority have logs that are behind", |c| c.facts.nodes(|node| c.facts.can_win(node)).is_empty()),
-    (Plain, "No setting cures that", RULE),
+    (Plain, "No setting cures that", |c| c.facts.nodes(|node| c.facts.can_win(node)).is_empty()),
 
     // Writes.
     (Effect, "The client (keeps|starts) writing", |c| c.facts.0.is_writing()),
     (Effect, "The client stops writing", |c| !c.facts.0.is_writing()),
-    (Plain, "It counts n up, one write at a time", RULE),
+    (Plain, "It counts n up, one write at a time", |c| c.facts.0.submissions().filter(|one| c.facts.0.is_routine(one.id) && !one.state.is_settled()).count() <= 1),
     (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
-    (Trouble, "Writes have stopped", |c| c.facts.is_waiting()),
+    (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c)),
+    (Effect, "Writes take longer", |c| has_kept_its_leader(c) && c.facts.has_acted(sets_conditions)),
+    (Plain, r"The client waited [\d.]+ s for one", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. }))),
     (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
-    (Effect, r"Writes resumed after [\d.]+ s", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. }))),
+    (Effect, r"Writes resumed after [\d.]+ s", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. })) && !have_only_slowed(c)),
     (Plain, "No confirmed write was lost", |c| c.facts.0.violations().next().is_none()),
     (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
     (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
@@ -165,10 +193,13 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "CMD is committed|CMD is applied only once", |c| c.facts.is_committed(c.command())),
     (Effect, "The client has its answer to CMD", |c| c.facts.is_committed(c.command()) || c.facts.deviates() && !is_open(c, c.command())),
     (Plain, "A majority stores it: NS confirmed first", |c| c.words.nodes[0].len() as u64 >= c.facts.majority() && c.all(0, |node| c.facts.has(node, c.command()))),
-    (Plain, "Entry # of term # commits everything before it|That is why a new leader adds an empty .start. entry", RULE),
-    (Plain, "Entry # has the serial number of entry #, so N answers with the saved result", |c| c.facts.copies(c.node(0), c.command()).len() > 1),
+    (Plain, "Entry # of term # commits everything before it", |c| c.facts.0.node_ids().any(|node| {
+        c.facts.0.entry(node, raft_sim::Index(c.number(0))).is_some_and(|entry| entry.id.term.0 == c.number(1) && entry.committed_by_leader)
+    })),
+    (Plain, "That is why a new leader adds an empty .start. entry", |c| c.facts.0.node_ids().any(|node| c.facts.has(node, "start"))),
+    (Plain, "The client sent it twice, so entries # and # both hold it|N skips the second", |c| c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).len() > 1)),
     (Effect, "N answers the client|It came from N", |c| c.facts.0.submissions().any(|one| one.state.is_settled())),
-    (Plain, "N had accepted CMD first|Another node answers only because the client asked again", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
+    (Plain, "N had accepted CMD, but did not confirm it, so the client asked again", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
     (Effect, "CMD (is stuck|waits for a leader|may be lost)", |c| !c.facts.is_committed(c.command())),
     (Effect, "CMD will be replaced|Another leader has committed an entry in its place", |c| {
         c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).iter().any(|entry| !entry.committed_by_leader))
@@ -187,7 +218,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     // Catching up, and repairs.
     (Effect, "NS (is|are) catching up", |c| c.facts.0.leader().is_some_and(|leader| c.all(0, |node| c.facts.last(node) != c.facts.last(leader)))),
     (Plain, "N sends what NS missed", |c| c.all(1, |node| c.facts.can_talk(c.node(0), node))),
-    (Effect, "NS (has|have) caught up", |c| c.all(0, |node| c.facts.runs(node))),
+    (Effect, "NS (has|have) caught up", |c| c.all(0, |node| c.facts.runs(node) && has_caught_up(c, node))),
     (Plain, "It got (# entr(y|ies)|a snapshot) from N", |c| c.subject(|node| c.facts.can_talk(c.node(0), node))),
     (Plain, "N sent what they missed", are_several),
     (Effect, "N has repaired N's log", |c| c.facts.events(c.node(1)).any(|event| matches!(event, Event::Truncated { leader, .. } if *leader == c.node(0)))),
@@ -231,7 +262,10 @@ pub(super) const CLAIMS: &[Claim] = &[
 
     // Settings.
     (Plain, "(Pre-vote|Check-quorum) is now (on|off)(, and check-quorum off)?", |c| c.facts.has_acted(|action| matches!(action, Action::Configure { .. }))),
-    (Plain, "Nodes ask before they start an election|A leader without a majority (stays|steps down)", RULE),
+    (Plain, "Nodes ask before they start an election", |c| current_settings(c.facts.0).pre_vote),
+    (Plain, "A leader without a majority stays", |c| !current_settings(c.facts.0).check_quorum),
+    (Plain, "A leader without a majority steps down", |c| current_settings(c.facts.0).check_quorum),
+    (Effect, "You changed the conditions|(Links|Disks|Timeouts)((, | and )(disks|timeouts))* get new settings|All links are set to .*", |c| c.facts.actions().next().is_some_and(sets_conditions)),
 ];
 
 fn running(c: &Case) -> u64 {
@@ -301,6 +335,75 @@ fn has_reached(c: &Case, node: NodeId, term: u64) -> bool {
     let mut events = c.facts.events(node);
     c.facts.term(node) >= term
         || events.any(|event| matches!(event, Event::TermRaised { to, .. } if to.0 >= term))
+}
+
+fn last_campaign(c: &Case, node: NodeId) -> Option<Role> {
+    c.facts.events(node).find_map(|event| match event {
+        Event::RoleChanged {
+            to: to @ (Role::Candidate | Role::PreCandidate),
+            ..
+        } => Some(*to),
+        _ => None,
+    })
+}
+
+/// Returns `true` if the latest gesture has restarted this node.
+fn was_just_restarted(c: &Case, node: NodeId) -> bool {
+    let mut acted = (c.facts.records()).filter_map(|record| match &record.what {
+        EventKind::Acted(Action::Submit { .. }) => None,
+        EventKind::Acted(action) => Some((record.at, action)),
+        _ => None,
+    });
+    let at = acted.next().map(|(at, _)| at);
+    (c.facts.records())
+        .any(|record| Some(record.at) == at && record.what == EventKind::Acted(Action::Restart { node }))
+}
+
+/// Returns `true` if the node has what was committed when it last got entries.
+fn has_caught_up(c: &Case, node: NodeId) -> bool {
+    let is_append = |record: &&raft_sim::Record| {
+        record.node == Some(node)
+            && matches!(
+                record.what,
+                EventKind::Node(Event::Appended { .. }) | EventKind::Installed { .. }
+            )
+    };
+    let mut before = c.facts.records().skip_while(|record| !is_append(record));
+    let committed = before.find_map(|record| match record.what {
+        EventKind::Node(Event::Committed { upto, .. }) => Some(upto),
+        _ => None,
+    });
+    committed.is_some_and(|committed| c.facts.last(node).index >= committed)
+}
+
+/// Returns `true` if one leader has been at work since the last write before the latest outage.
+fn has_kept_its_leader(c: &Case) -> bool {
+    let since = outage_since(c);
+    let is_change = |what: &EventKind| matches!(what, EventKind::Node(Event::RoleChanged { from, to, .. }) if [*from, *to].contains(&Role::Leader));
+    let mut records = c.facts.records().take_while(|record| Some(record.at) >= since);
+    c.facts.working_leader().is_some() && !records.any(|record| is_change(&record.what))
+}
+
+/// Returns `true` if nothing but new conditions explains the latest outage.
+fn have_only_slowed(c: &Case) -> bool {
+    let actions = (c.facts.records())
+        .filter(|record| matches!(&record.what, EventKind::Acted(action) if !sets_conditions(action)));
+    let last_fault = actions.map(|record| record.at).next();
+    let since = outage_since(c);
+    has_kept_its_leader(c) && c.facts.has_acted(sets_conditions) && last_fault < since
+}
+
+fn outage_since(c: &Case) -> Option<Instant> {
+    c.facts.records().find_map(|record| match record.what {
+        EventKind::WritesStalled { since } | EventKind::WritesResumed { since } => Some(since),
+        _ => None,
+    })
+}
+
+fn has_waited_in_vain(c: &Case) -> bool {
+    c.subjects()
+        .iter()
+        .all(|node| timed_out(c, *node) || lost_quorum(c, *node))
 }
 
 fn was_asked(c: &Case, node: NodeId) -> bool {

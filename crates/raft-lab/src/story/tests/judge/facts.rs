@@ -68,6 +68,17 @@ impl<'a> Facts<'a> {
         self.nodes(|to| self.can_talk(from, to))
     }
 
+    /// The parts of the network that no link joins.
+    pub(crate) fn groups(self) -> Vec<Vec<NodeId>> {
+        let mut groups: Vec<Vec<NodeId>> = Vec::new();
+        for node in self.0.node_ids() {
+            let joined = groups.extract_if(.., |group| group.iter().any(|other| !self.is_cut(node, *other)));
+            let group = joined.flatten().chain([node]).collect();
+            groups.push(group);
+        }
+        groups
+    }
+
     pub(crate) fn majority(self) -> u64 {
         self.0.configuration().voters().len() as u64 / 2 + 1
     }
@@ -123,8 +134,16 @@ impl<'a> Facts<'a> {
         })
     }
 
+    /// Newest first.
+    pub(crate) fn actions(self) -> impl Iterator<Item = &'a Action> {
+        self.records().filter_map(|record| match &record.what {
+            EventKind::Acted(action) => Some(action),
+            _ => None,
+        })
+    }
+
     pub(crate) fn has_acted(self, is_it: impl Fn(&Action) -> bool) -> bool {
-        (self.records()).any(|record| matches!(&record.what, EventKind::Acted(action) if is_it(action)))
+        self.actions().any(is_it)
     }
 
     pub(crate) fn has_won(self, node: NodeId, won: u64) -> bool {
