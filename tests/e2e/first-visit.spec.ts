@@ -1,5 +1,6 @@
 // The first minute: what a newcomer sees, the script of the opening, and its invitations.
 import { loadAfresh, daily, editStorage, expect, findings, test, type Lab } from "./lab.ts";
+import { settle } from "./waits.ts";
 
 const BELOW_HEADER = ".main, .transport";
 
@@ -181,4 +182,18 @@ test("the command field shows a long command, takes x=5, and leaves the status u
   await expect(status).toContainText("committed");
   const [choices, words] = [(await page.locator(".submit-choices").boundingBox())!, (await status.boundingBox())!];
   expect(choices.x + 1).toBeGreaterThanOrEqual(words.x + words.width);
+});
+
+test("Enter alone leads from the first sentence to the ending, with each invitation once", async ({ lab, page }) => {
+  await page.goto("./");
+  await expect(lab.nodes().first()).toBeVisible();
+  await lab.command("next-sentence").focus();
+  const pressed = [];
+  while ((await page.locator("[data-ending]").count()) === 0) {
+    expect(pressed.push(await page.locator(":focus").getAttribute("data-command"))).toBeLessThan(80);
+    await page.keyboard.press("Enter");
+    await settle(page);
+  }
+  expect(pressed.filter((name) => name !== "next-sentence")).toEqual(["try-stop", "try-undo", "try-cut", "try-undo", "try-split", "try-undo"]);
+  await expect(page.locator('[data-door="tour"]')).toBeFocused();
 });

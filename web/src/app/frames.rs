@@ -8,6 +8,7 @@ use crate::app::App;
 use crate::browser::frames::Frames;
 use crate::browser::{self, crash};
 use crate::features::timeline::view::Playhead;
+use crate::stage::nouns;
 use crate::stage::scene::{Motion, Scene};
 use raft_lab::modes::focus::Focus;
 use yew::Callback;
@@ -93,6 +94,7 @@ impl App {
         self.visit.follow();
         let changed = self.refresh();
         if !changed {
+            nouns::paint(self.visit.lab.cluster());
             self.frames
                 .head
                 .update_aria(self.visit.lab.now(), self.visit.lab.end());

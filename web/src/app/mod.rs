@@ -32,7 +32,7 @@ use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
 use crate::features::menu::state::{self as menu, Menu};
-use crate::features::opening::first_picture;
+use crate::features::opening::{self, first_picture};
 use crate::features::pointer::{self, Pointer};
 use crate::features::preferences::{self, Preferences};
 use crate::features::request::Request;
@@ -50,7 +50,7 @@ use crate::features::timeline::state as timeline;
 use crate::features::tour::state::Tour;
 use crate::features::tour::view::Press;
 use crate::features::why::state::{self as why, Why};
-use crate::stage::Stage;
+use crate::stage::{Stage, nouns};
 use raft_lab::modes::presentation::{self, Section};
 use raft_lab::visit::Visit;
 use raft_lab::visit::host::{File, Timer};
@@ -295,6 +295,7 @@ impl Component for App {
         browser::set_title(&header::title(self.visit.section()));
         self.panels.why.highlight(&self.visit.lab);
         anchors::publish(&self.stage);
+        nouns::paint(self.visit.lab.cluster());
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
         self.panels
@@ -302,6 +303,7 @@ impl Component for App {
             .after_rendering(self.visit.layout.shows(Panel::Rules));
         crate::ui::widgets::blur_disabled_control();
         self.listeners.focus.restore();
+        opening::view::pass_focus();
     }
 }
 

@@ -31,6 +31,7 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
 use crate::i18n::{self, language};
+use crate::stage::nouns;
 use crate::ui::icons::Icon;
 use raft_lab::Selection;
 use raft_lab::command::Command;
@@ -170,9 +171,9 @@ impl App {
                     if self.visit.lab.history().compared().is_some() { { branches::difference_view(page) } }
                     if let Some(led) = self.lesson_view(ctx) { { led } } else if self.visit.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
                     <div class="caption" data-caption="">
-                        <p class="caption-says">{ &caption.says }</p>
+                        <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
                         <p class="caption-why">
-                            { &caption.why }
+                            { nouns::sentence(&caption.marked[1]) }
                             { remedy(page, caption.remedy.as_ref()) }
                             if caption.waits { { continue_button(page) } }
                             if let Some(event) = caption.explained {

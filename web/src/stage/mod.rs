@@ -14,6 +14,7 @@ pub(crate) mod link;
 mod loops;
 pub(crate) mod message;
 pub(crate) mod node;
+pub mod nouns;
 pub mod outline;
 pub mod pointer;
 mod quorum;

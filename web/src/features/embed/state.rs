@@ -17,6 +17,7 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::play_button;
 use crate::features::timeline::view::Playhead;
 use crate::features::timeline::view::Timeline;
+use crate::stage::nouns;
 use crate::ui::icons::Icon;
 use raft_lab::Lab;
 use raft_lab::actions::client;
@@ -240,8 +241,8 @@ pub fn node_list(table: &[Row]) -> Html {
 pub fn plain_caption(caption: &Caption) -> Html {
     html! {
         <div class="caption" data-caption="">
-            <p class="caption-says">{ &caption.says }</p>
-            <p class="caption-why">{ &caption.why }</p>
+            <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
+            <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }</p>
         </div>
     }
 }

@@ -1,11 +1,14 @@
 //! The rows above and below the stage that first-time visitors see. Both have a fixed height, so that the
 //! stage stays in place when a control appears.
 
+use crate::browser::element;
 use crate::features::opening::texts;
 use crate::features::page::Page;
-use crate::features::remedy::{focus_stage, remedy};
+use crate::features::remedy::remedy;
 use crate::features::request::Request;
 use crate::i18n::Text;
+use crate::stage::nouns;
+use crate::ui::widgets::focus;
 use raft_lab::command::Command;
 use raft_lab::modes::faults::Undo;
 use raft_lab::modes::opening::ending::Ending;
@@ -63,10 +66,10 @@ pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html
     let is_repeated =
         |actions: &Vec<Action>| (invitations.button.as_ref()).is_some_and(|(_, same)| same == actions);
     html! {
-        <div class="opening-foot">
+        <div class="opening-foot" onkeydown={ignore_repeats}>
             <div class="caption" data-caption="">
-                <p class="caption-says">{ &caption.says }</p>
-                <p class="caption-why">{ &caption.why }{ remedy(page, caption.remedy.as_ref().filter(|remedy| !is_repeated(&remedy.actions))) }</p>
+                <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
+                <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref().filter(|remedy| !is_repeated(&remedy.actions))) }</p>
             </div>
             <div class="opening-steps" data-numbered={invitations.sentence.map(|number| number.to_string())}>
                 <button type="button" class="button quiet-button" data-command="previous-sentence"
@@ -86,6 +89,22 @@ pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html
                 }
             </div>
         </div>
+    }
+}
+
+/// Moves the keyboard's focus from a button that is gone or spent to the one that leads on. Must be called after each
+/// rendering.
+pub fn pass_focus() {
+    let is_left = element(":is(.opening-foot, .opening-foot :is(div, [aria-disabled])):focus");
+    is_left
+        .and_then(|_| element(".opening-foot :is(.strong, [data-command='next-sentence'])"))
+        .inspect(focus);
+}
+
+/// A key that is held down must not press the button that gets the focus next.
+fn ignore_repeats(event: KeyboardEvent) {
+    if event.repeat() && event.key() == "Enter" {
+        event.prevent_default();
     }
 }
 
@@ -114,7 +133,7 @@ fn ending_view(page: &Page, ending: &Ending) -> Html {
         }))
     };
     html! {
-        <div class="opening-foot" data-ending="">
+        <div class="opening-foot" data-ending="" onkeydown={ignore_repeats}>
             <div class="caption" data-caption="">
                 <p class="caption-says">{ &ending.did }</p>
                 <p class="caption-why">{ &ending.cost }</p>
@@ -156,9 +175,6 @@ fn button(page: &Page, invitation: Invitation, actions: &[Action], is_asked: boo
 
 fn undo_button(page: &Page, undo: &Undo, is_asked: bool) -> Html {
     let actions = undo.actions();
-    let onclick = on_first_click(page, move || {
-        focus_stage();
-        Request::Act(actions.clone())
-    });
+    let onclick = on_first_click(page, move || Request::Act(actions.clone()));
     html! { <button type="button" class={classes!("button", is_asked.then_some("strong"))} data-command="try-undo" {onclick}>{ texts::undo(undo) }</button> }
 }

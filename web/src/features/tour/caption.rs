@@ -1,13 +1,15 @@
-//! Lesson texts with marked glossary words. Each word shows its meaning and links to the glossary.
+//! Lesson texts with their nouns and glossary words. Each word shows its meaning and links to the glossary.
 
 use crate::features::tour::view::Press;
 use crate::i18n::language;
+use crate::stage::nouns;
 use raft_lessons::{Caption, GLOSSARY, Piece};
 use yew::prelude::*;
 
 /// Renders the text in the language of the page.
 pub(crate) fn rich_text(caption: &Caption, onpress: &Callback<Press>) -> Html {
-    let piece = |piece: Piece<'_>| match piece {
+    let piece = |(piece, is_noun): (Piece<'_>, bool)| match piece {
+        Piece::Plain(text) if is_noun => nouns::in_lesson(text),
         Piece::Plain(text) => html! { { with_nonbreaking_numbers(text) } },
         Piece::Word { shown, word } => {
             let Some(known) = GLOSSARY.iter().find(|known| known.name == word) else {
@@ -32,7 +34,11 @@ pub(crate) fn rich_text(caption: &Caption, onpress: &Callback<Press>) -> Html {
             }
         }
     };
-    caption.pieces(language()).into_iter().map(piece).collect()
+    caption
+        .pieces_and_nouns(language())
+        .into_iter()
+        .map(piece)
+        .collect()
 }
 
 /// Keeps a number on the line of the word before it, as in "term 4".

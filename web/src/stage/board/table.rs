@@ -141,7 +141,7 @@ pub(crate) enum Status {
 }
 
 impl Status {
-    pub(super) const fn of(entry: &EntryView) -> Self {
+    pub(crate) const fn of(entry: &EntryView) -> Self {
         match (entry.committed, entry.committed_by_leader) {
             (true, _) => Self::KnownCommitted,
             (false, true) => Self::Committed,

@@ -95,6 +95,10 @@ impl Scene {
         let fade = Micros(lab.playback().span_of(FADE_MICROS).0.max(10_000));
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
         (scene.client, scene.second_client) = (ClientMark::current(cluster), ClientMark::second(cluster));
+        // Among more than two islands, a client's line would run through walls.
+        for client in std::iter::once(&mut scene.client).chain(&mut scene.second_client) {
+            client.node = client.node.filter(|_| scene.islands.len() <= 2);
+        }
         scene.client_side = cluster.client_side().first().copied();
         for message in &mut scene.messages {
             message.is_of_second_client = matches!(message.kind, PacketKind::Request(id) | PacketKind::Answer(id) if Some(id) == cluster.second_client());

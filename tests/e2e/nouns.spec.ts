@@ -1,0 +1,34 @@
+// The nouns of a caption look like their objects, and point at them.
+import { expect, test } from "./lab.ts";
+
+test("a caption's node and command have the colours of their objects, mark them, and are copied as plain text", async ({ lab, page }) => {
+  await page.goto("./");
+  await expect(lab.nodes().first()).toBeVisible();
+  await page.locator(".opening-dots i").nth(6).click();
+  await lab.pause();
+  const [says, node, command] = [".caption-says", ".caption-says .noun-node", ".caption-says .noun-command"].map((selector) => page.locator(selector));
+  const style = (selector: string, name: string) => page.locator(selector).first().evaluate((one, name) => getComputedStyle(one).getPropertyValue(name), name);
+  await expect(command).toHaveCSS("border-top-style", "dashed");
+  await expect(command).toHaveCSS("color", await style('[data-log="A"] [data-index="2"] text', "fill"));
+  await expect(node).toHaveCSS("background-color", await style('[data-log="A"] .row-disc', "fill"));
+  await says.selectText();
+  expect(await page.evaluate(() => getSelection()!.toString().trim())).toBe("A copies x=5 to the others.");
+  await expect(says).toMatchAriaSnapshot("- paragraph: A copies x=5 to the others.");
+
+  const pointed = () => page.locator("[data-pointed]").evaluateAll((all) => all.map((one) => one.getAttribute("data-node") ?? one.getAttribute("data-log") ?? one.getAttribute("data-index")));
+  await node.hover();
+  await expect.poll(pointed).toEqual(["A", "A"]);
+  await command.hover();
+  await expect.poll(pointed).toEqual(["2"]);
+  await page.mouse.move(0, 0);
+  await expect.poll(pointed).toEqual([]);
+});
+
+test("a noun of the tour follows its node while the sentence stands", async ({ lab, page }) => {
+  await page.goto("./#tour/elections/again");
+  const nouns = page.locator(".course-caption .noun-node");
+  await expect(nouns).toHaveText(["C", "A", "C", "B", "B"]);
+  await expect(nouns.nth(1)).toHaveAttribute("data-look", "stopped");
+  await expect(nouns.last()).toHaveAttribute("data-look", "leader", { timeout: 60_000 });
+  await expect(lab.node("B")).toHaveAttribute("data-role", "leader");
+});

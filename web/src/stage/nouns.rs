@@ -1,0 +1,113 @@
+//! Draws the nouns of a sentence like their objects on the stage. Pointing at one marks its object.
+
+use crate::browser;
+use crate::stage::board::table::Status;
+use crate::stage::pointer;
+use crate::stage::scene::hue;
+use crate::stage::svg::{set, set_flag};
+use crate::ui::widgets::select_all;
+use raft_lab::nouns::{Marked, Noun};
+use raft_lab::story::entry::short_content;
+use raft_sim::{Cluster, EntryView, Index, NodeId, Observed, Role, Running, letter};
+use web_sys::Element;
+use yew::prelude::*;
+
+/// A command is looked for among this many of each log's last entries, which limits the work of a frame.
+const SEARCHED_ENTRIES_MAX: u64 = 12;
+
+pub fn sentence(marked: &Marked) -> Html {
+    let pieces = marked.pieces();
+    pieces
+        .map(|(text, noun)| noun.map_or_else(|| text.into(), |noun| view(text, noun)))
+        .collect()
+}
+
+/// Renders what a lesson has marked. A single capital is the name of a node.
+pub fn in_lesson(text: &str) -> Html {
+    view(text, pointer::node(text).map_or(Noun::Command, Noun::Node))
+}
+
+/// [`paint`] gives it its colours, because they change while the sentence stands.
+fn view(text: &str, noun: Noun) -> Html {
+    let (class, name) = match noun {
+        Noun::Node(node) => ("noun-node", letter(node).to_string()),
+        Noun::Command => ("noun-command", String::new()),
+    };
+    let point = Callback::from(|_: PointerEvent| mark_pointed());
+    html! { <span {class} data-noun={name} onpointerenter={point.clone()} onpointerleave={point}>{ text }</span> }
+}
+
+/// Gives each noun on the page the look that its object has now.
+pub fn paint(cluster: &Cluster) {
+    let Some(page) = browser::element(".app") else {
+        return;
+    };
+    for noun in select_all(&page, "[data-noun]") {
+        let (term, look, objects) = match noun.get_attribute("data-noun").as_deref().and_then(pointer::node) {
+            Some(node) => node_look(cluster, node),
+            None => command_look(cluster, &noun.text_content().unwrap_or_default()),
+        };
+        for (name, value) in [
+            ("data-hue", &hue(term).to_string()[..]),
+            ("data-look", look),
+            ("data-objects", &objects),
+        ] {
+            if noun.get_attribute(name).as_deref() != Some(value) {
+                set(&noun, name, value);
+            }
+        }
+    }
+    mark_pointed();
+}
+
+/// Returns the term, the name of the look, and a selector for the objects.
+fn node_look(cluster: &Cluster, node: NodeId) -> (u64, &'static str, String) {
+    let look = match (cluster.running(node), cluster.role(node)) {
+        (Some(Running::Stopped) | None, _) => "stopped",
+        (_, Some(Role::Leader)) => "leader",
+        (_, Some(Role::Candidate | Role::PreCandidate)) => "candidate",
+        _ => "follower",
+    };
+    let (term, name) = (
+        cluster.node(node).map_or(0, |view| view.status.term.0),
+        letter(node),
+    );
+    (term, look, format!("[data-node='{name}'], [data-log='{name}']"))
+}
+
+/// A command looks like its most advanced copy. Without any, it has no colour.
+fn command_look(cluster: &Cluster, text: &str) -> (u64, &'static str, String) {
+    let mut copies: Vec<(NodeId, EntryView)> = Vec::new();
+    for node in cluster.node_ids().filter_map(|node| cluster.node(node)) {
+        let last = node.status.last.index.0;
+        let entries = (last.saturating_sub(SEARCHED_ENTRIES_MAX) + 1..=last).rev();
+        let mut entries = entries.filter_map(|index| cluster.entry(node.id, Index(index)));
+        copies.extend(
+            entries
+                .find(|entry| short_content(entry) == text)
+                .map(|entry| (node.id, entry)),
+        );
+    }
+    let best = copies
+        .iter()
+        .map(|(_, entry)| entry)
+        .max_by_key(|entry| (entry.id, entry.committed));
+    let cell = |(node, entry): &(NodeId, EntryView)| {
+        format!("[data-log='{}'] [data-index='{}']", letter(*node), entry.id.index)
+    };
+    let (term, look) = best.map_or((0, "absent"), |entry| (entry.id.term.0, Status::of(entry).name()));
+    (term, look, Vec::from_iter(copies.iter().map(cell)).join(", "))
+}
+
+fn mark_pointed() {
+    let Some(page) = browser::element(".app") else {
+        return;
+    };
+    let objects = browser::element("[data-noun]:hover").and_then(|noun| noun.get_attribute("data-objects"));
+    let wanted: Vec<Element> = objects
+        .map(|objects| select_all(&page, &objects))
+        .unwrap_or_default();
+    for object in select_all(&page, "[data-pointed]").iter().chain(&wanted) {
+        set_flag(object, "data-pointed", wanted.contains(object));
+    }
+}
