@@ -32,3 +32,17 @@ test("a noun of the tour follows its node while the sentence stands", async ({ l
   await expect(nouns.last()).toHaveAttribute("data-look", "leader", { timeout: 60_000 });
   await expect(lab.node("B")).toHaveAttribute("data-role", "leader");
 });
+
+test("a command that is sent again does not look like its older entry, and a long one finds its cell", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1/20" });
+  await lab.leader();
+  const noun = page.locator(".caption-says .noun-command");
+  for (let round = 0; round < 2; round++) {
+    await page.locator('[data-field="command"]').fill("set temperature-in-the-kitchen 21");
+    await lab.command("submit").click();
+    await expect(page.locator(".caption-says")).toContainText("sends");
+    expect(await noun.getAttribute("data-look")).toBe("absent");
+    await expect(page.locator(".caption-says")).toContainText("is committed");
+    await expect(noun).toHaveAttribute("data-look", "known");
+  }
+});

@@ -94,7 +94,7 @@ impl App {
         self.visit.follow();
         let changed = self.refresh();
         if !changed {
-            nouns::paint(self.visit.lab.cluster());
+            nouns::paint(&self.visit.lab, &self.shown.caption.about);
             self.frames
                 .head
                 .update_aria(self.visit.lab.now(), self.visit.lab.end());

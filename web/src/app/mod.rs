@@ -295,7 +295,7 @@ impl Component for App {
         browser::set_title(&header::title(self.visit.section()));
         self.panels.why.highlight(&self.visit.lab);
         anchors::publish(&self.stage);
-        nouns::paint(self.visit.lab.cluster());
+        nouns::paint(&self.visit.lab, &self.shown.caption.about);
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
         self.panels

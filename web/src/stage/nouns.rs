@@ -6,13 +6,16 @@ use crate::stage::pointer;
 use crate::stage::scene::hue;
 use crate::stage::svg::{set, set_flag};
 use crate::ui::widgets::select_all;
+use raft_lab::Lab;
 use raft_lab::nouns::{Marked, Noun};
+use raft_lab::story::about::About;
 use raft_lab::story::entry::short_content;
+use raft_lessons::Sign;
 use raft_sim::{Cluster, EntryView, Index, NodeId, Observed, Role, Running, letter};
 use web_sys::Element;
 use yew::prelude::*;
 
-/// A command is looked for among this many of each log's last entries, which limits the work of a frame.
+/// A command is looked for among this many entries of each log, which limits the work of a frame.
 const SEARCHED_ENTRIES_MAX: u64 = 12;
 
 pub fn sentence(marked: &Marked) -> Html {
@@ -34,18 +37,32 @@ fn view(text: &str, noun: Noun) -> Html {
         Noun::Command => ("noun-command", String::new()),
     };
     let point = Callback::from(|_: PointerEvent| mark_pointed());
-    html! { <span {class} data-noun={name} onpointerenter={point.clone()} onpointerleave={point}>{ text }</span> }
+    html! { <span class="noun"><span {class} data-noun={name} onpointerenter={point.clone()} onpointerleave={point}>{ text }</span></span> }
 }
 
 /// Gives each noun on the page the look that its object has now.
-pub fn paint(cluster: &Cluster) {
+pub fn paint(lab: &Lab, about: &About) {
     let Some(page) = browser::element(".app") else {
         return;
     };
+    let (cluster, focus) = (lab.cluster(), lab.focus());
+    // A chapter's sentence is not the story's.
+    let about = Some(about).filter(|_| !lab.is_in_chapter());
+    let has_no_cell = focus.hides(Sign::Logs) || about.is_some_and(|about| about.is_before_entry);
     for noun in select_all(&page, "[data-noun]") {
         let (term, look, objects) = match noun.get_attribute("data-noun").as_deref().and_then(pointer::node) {
-            Some(node) => node_look(cluster, node),
-            None => command_look(cluster, &noun.text_content().unwrap_or_default()),
+            Some(node) => node_look(cluster, node, !focus.hides(Sign::Roles)),
+            None if has_no_cell => (0, "absent", String::new()),
+            None => command_look(
+                cluster,
+                &noun.text_content().unwrap_or_default(),
+                about.and_then(|about| about.first_entry),
+            ),
+        };
+        let term = if focus.hides(Sign::Terms) {
+            term.min(1)
+        } else {
+            term
         };
         for (name, value) in [
             ("data-hue", &hue(term).to_string()[..]),
@@ -61,8 +78,8 @@ pub fn paint(cluster: &Cluster) {
 }
 
 /// Returns the term, the name of the look, and a selector for the objects.
-fn node_look(cluster: &Cluster, node: NodeId) -> (u64, &'static str, String) {
-    let look = match (cluster.running(node), cluster.role(node)) {
+fn node_look(cluster: &Cluster, node: NodeId, shows_roles: bool) -> (u64, &'static str, String) {
+    let look = match (cluster.running(node), cluster.role(node).filter(|_| shows_roles)) {
         (Some(Running::Stopped) | None, _) => "stopped",
         (_, Some(Role::Leader)) => "leader",
         (_, Some(Role::Candidate | Role::PreCandidate)) => "candidate",
@@ -75,16 +92,22 @@ fn node_look(cluster: &Cluster, node: NodeId) -> (u64, &'static str, String) {
     (term, look, format!("[data-node='{name}'], [data-log='{name}']"))
 }
 
-/// A command looks like its most advanced copy. Without any, it has no colour.
-fn command_look(cluster: &Cluster, text: &str) -> (u64, &'static str, String) {
+/// A command looks like its most advanced copy, at an index `from` or else at the end of the logs.
+fn command_look(cluster: &Cluster, text: &str, from: Option<Index>) -> (u64, &'static str, String) {
+    // A long key has lost its end.
+    let is_named = |name: String| match text.split_once('\u{2026}') {
+        Some((start, end)) => name.starts_with(start) && name.ends_with(end),
+        None => name == text,
+    };
     let mut copies: Vec<(NodeId, EntryView)> = Vec::new();
     for node in cluster.node_ids().filter_map(|node| cluster.node(node)) {
         let last = node.status.last.index.0;
-        let entries = (last.saturating_sub(SEARCHED_ENTRIES_MAX) + 1..=last).rev();
+        let first = from.map_or(last.saturating_sub(SEARCHED_ENTRIES_MAX) + 1, |from| from.0);
+        let entries = (first..=last.min(first + SEARCHED_ENTRIES_MAX)).rev();
         let mut entries = entries.filter_map(|index| cluster.entry(node.id, Index(index)));
         copies.extend(
             entries
-                .find(|entry| short_content(entry) == text)
+                .find(|entry| is_named(short_content(entry)))
                 .map(|entry| (node.id, entry)),
         );
     }

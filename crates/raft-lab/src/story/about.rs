@@ -7,6 +7,8 @@ use raft_sim::{Index, NodeId};
 pub struct About {
     /// The entries from this index on.
     pub first_entry: Option<Index>,
+    /// True if it is about a command that has no entry yet. An older entry may read the same.
+    pub is_before_entry: bool,
     /// The followers whose logs lag, or are brought up to date.
     pub followers: Vec<NodeId>,
     /// True while the leader sends them what they lack.

@@ -300,7 +300,7 @@ mod tests {
         ];
         assert_eq!(
             caption_after([Action::Partition { groups }]),
-            "There are three groups, and none has the three running nodes of a majority."
+            "There are three groups, and none is large enough: a majority is three running nodes."
         );
         let groups = vec![vec![NodeId(1), NodeId(2)]];
         assert_eq!(

@@ -251,7 +251,7 @@ fn retries_on_a_lossy_network_are_told_once() {
     visit.play(15_000);
     assert!(visit.run.writes().outages().len() > 2);
     assert_eq!(
-        ["Writes take longer", "Writes resumed"].map(|says| visit.count(says)),
+        ["The client waited", "Writes resumed"].map(|says| visit.count(says)),
         [1, 0],
         "{:#?}",
         visit.captions

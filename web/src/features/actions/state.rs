@@ -173,7 +173,7 @@ fn focus_side_panel() {
         return;
     }
     set_timeout(0, || {
-        _ = browser::element("[data-inspector] button").inspect(focus)
+        _ = browser::element("[data-inspector] button").inspect(focus);
     });
 }
 

@@ -47,6 +47,10 @@ impl CommandForm {
         }
         self.refused = !client::submit(lab, &command, recipient);
         self.accepted_count += u32::from(!self.refused);
+        // On a phone, the keyboard and the choice of a node would cover the caption.
+        if !self.refused && browser::matches("(pointer: coarse)") {
+            self.field.cast::<HtmlElement>().map(|field| field.blur());
+        }
         Request::RunChanged.into()
     }
 

@@ -66,7 +66,7 @@ pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html
     let is_repeated =
         |actions: &Vec<Action>| (invitations.button.as_ref()).is_some_and(|(_, same)| same == actions);
     html! {
-        <div class="opening-foot" onkeydown={ignore_repeats}>
+        <div class="opening-foot" onkeydown={|event| ignore_repeats(&event)}>
             <div class="caption" data-caption="">
                 <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
                 <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref().filter(|remedy| !is_repeated(&remedy.actions))) }</p>
@@ -102,7 +102,7 @@ pub fn pass_focus() {
 }
 
 /// A key that is held down must not press the button that gets the focus next.
-fn ignore_repeats(event: KeyboardEvent) {
+fn ignore_repeats(event: &KeyboardEvent) {
     if event.repeat() && event.key() == "Enter" {
         event.prevent_default();
     }
@@ -133,7 +133,7 @@ fn ending_view(page: &Page, ending: &Ending) -> Html {
         }))
     };
     html! {
-        <div class="opening-foot" data-ending="" onkeydown={ignore_repeats}>
+        <div class="opening-foot" data-ending="" onkeydown={|event| ignore_repeats(&event)}>
             <div class="caption" data-caption="">
                 <p class="caption-says">{ &ending.did }</p>
                 <p class="caption-why">{ &ending.cost }</p>

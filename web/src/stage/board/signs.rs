@@ -169,7 +169,7 @@ impl CellSvg {
             Kind::Bookkeeping => line("entry-number", 0.0, font, &cell.term.to_string()),
             Kind::Earlier | Kind::Later => line("entry-text", 0.0, font, &cell.text),
             Kind::Entry if (is_narrow || cell.recedes && is_crowded) && !two_lines => {
-                line("entry-text", 0.0, font, &cell.text)
+                line("entry-text", 0.0, font, &cell.text);
             }
             Kind::Entry if two_lines => {
                 let is_long = cell.serial.is_some() || cell.term >= 1_000 || is_narrow;

@@ -45,8 +45,8 @@ pub(super) fn no_majority_reached(groups: Option<usize>, needed: u32) -> String 
     let needed = number(needed);
     match groups.and_then(|groups| u32::try_from(groups).ok()).map(number) {
         Some(groups) => say!(
-            "There are {groups} groups, and none has the {needed} running nodes of a majority.",
-            "Es gibt {groups} Gruppen, und keine hat die {needed} laufenden Knoten einer Mehrheit."
+            "There are {groups} groups, and none is large enough: a majority is {needed} running nodes.",
+            "Es gibt {groups} Gruppen, und keine ist groß genug: Eine Mehrheit sind {needed} laufende Knoten."
         ),
         None => say!(
             "No node has enough links left: a majority takes {needed} nodes.",

@@ -174,7 +174,10 @@ impl UserAction {
         }
         self.count += 1;
         self.consequence = Consequence::of(action, network);
-        if matches!(action, Action::Cut { .. } | Action::CutBoth { .. }) {
+        // Cuts within one side have not caused the split.
+        if let Action::Cut { from: a, to: b } | Action::CutBoth { a, b } = *action
+            && !network.are_together(a, b)
+        {
             self.sides = network.parts();
         }
         Effect::MovesToTop

@@ -389,7 +389,10 @@ impl Command {
 
     pub(super) fn content(&self, network: &Network) -> LineContent {
         LineContent {
-            about: About::entries_from(self.index),
+            about: About {
+                is_before_entry: self.index.is_none(),
+                ..About::entries_from(self.index)
+            },
             ..self.progress(network)
         }
     }

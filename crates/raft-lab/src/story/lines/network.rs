@@ -79,6 +79,8 @@ pub(super) struct Network {
     has_new_conditions: bool,
     /// The nodes that have asked for votes since the latest action, in that order.
     candidates: Vec<NodeId>,
+    /// True if the latest gesture has made the links faster.
+    pub(super) has_sped_up: bool,
     /// The last time at which the leader changed, or is known to have lacked a majority.
     disturbed_at: Instant,
     /// True if the latest candidate had asked for pre-votes.
@@ -141,6 +143,7 @@ impl Network {
             self.candidates.clear();
             if record.at > self.unrest.since {
                 self.restarted.clear();
+                self.has_sped_up = false;
             }
             self.note_action(action, record.at);
             self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
@@ -175,7 +178,7 @@ impl Network {
         match &record.what {
             EventKind::Acted(action) => return self.act(action),
             EventKind::Node(Event::RoleChanged { from, to, .. }) if [*from, *to].contains(&Role::Leader) => {
-                self.disturbed_at = record.at
+                self.disturbed_at = record.at;
             }
             EventKind::Lost(packet, why) => {
                 return self.lost(packet.name.from.node(), packet.name.to.node(), *why);
@@ -224,8 +227,12 @@ impl Network {
         if self.working_leader().is_none() || *action == Action::SplitClients {
             self.disturbed_at = at;
         }
+        if let Action::SetAllLinks { dials } = action {
+            self.has_sped_up = self.transit_times.iter().all(|time| dials.latency.0 * 2 < time.0);
+        }
         match action {
             Action::Restart { node } => self.restarted.push(*node),
+            Action::Stop { node } => self.restarted.retain(|other| other != node),
             Action::StallDisk { .. } | Action::Pause { .. } | Action::Suspend { .. } | Action::Cut { .. } => {
                 self.has_new_conditions = false;
             }

@@ -569,7 +569,7 @@ fn leader_stops_with_a_command(millis: u64, is_copied: bool) -> Fixture {
 #[test]
 fn retry_that_a_session_recognizes_is_reported_as_applied_once() {
     let story = leader_stops_with_a_command(30, true);
-    assert!(story.why("x+1 is applied only once").contains("skips the second"));
+    assert!(story.why("x+1 is applied only once").contains("skips entry"));
 }
 
 #[test]

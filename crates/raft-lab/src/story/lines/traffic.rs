@@ -105,10 +105,17 @@ impl Traffic {
         let content = match &record.what {
             EventKind::Acted(action) if starts_writing(action) => texts::starts(),
             EventKind::Acted(Action::StopWriting) => texts::stops(),
+            // The wait belongs to the conditions that the user has just left.
+            EventKind::WritesStalled { since } | EventKind::WritesResumed { since }
+                if network.has_sped_up && network.has_only_slowed(*since) =>
+            {
+                self.is_stalled = false;
+                return None;
+            }
             EventKind::WritesStalled { since } => {
                 self.is_stalled = true;
                 // The client notices late. By then the caption may be about the election that ends the outage.
-                if is_repetition || election_at >= Some(*since) || network.has_only_slowed(*since) {
+                if is_repetition || election_at >= Some(*since) {
                     return None;
                 }
                 let (write, name) = self.write.as_ref()?;
@@ -116,7 +123,11 @@ impl Traffic {
                 if network.logs.has_committed(*write) || self.is_answered {
                     return None;
                 }
-                texts::stalled(name, network.ended_fault.map(|ended| ended.fault))
+                texts::stalled(
+                    name,
+                    network.ended_fault.map(|ended| ended.fault),
+                    network.has_only_slowed(*since),
+                )
             }
             EventKind::WritesResumed { since } => {
                 self.is_stalled = false;

@@ -161,7 +161,7 @@ pub(super) fn too_few_in_reach(candidate: NodeId, reach: &[NodeId], needed: u32)
 /// `named` is the winner, if "it" could mean another node.
 pub(super) fn voted(votes: &[NodeId], others: &[NodeId], named: Option<NodeId>) -> String {
     let who = names(votes);
-    let it = named.map_or_else(|| Text::new("it", "ihn").to_owned(), |node| node_name(node));
+    let it = named.map_or_else(|| Text::new("it", "ihn").to_owned(), node_name);
     let mut text = match votes {
         [] => Text::new("Its own vote was enough", "Seine eigene Stimme hat genügt").to_owned(),
         [_] => say!("{who} voted for {it}", "{who} hat für {it} gestimmt"),

@@ -82,8 +82,8 @@ pub(super) fn repeated(name: &str, committed: &[Index], entry: &Entry, deduplica
         return LineContent {
             says: say!("is applied only once", "wird nur einmal angewendet"),
             why: say!(
-                "The client sent it twice, so entries {first} and {again} both hold it. {leader} skips the second",
-                "Der Client hat es zweimal geschickt, also steht es in den Einträgen {first} und {again}. {leader} überspringt den zweiten"
+                "The client sent it again, so entries {first} and {again} both hold it. {leader} skips entry {again}",
+                "Der Client hat es erneut geschickt, also steht es in den Einträgen {first} und {again}. {leader} überspringt Eintrag {again}"
             ),
             ..content
         };

@@ -11,6 +11,8 @@ use raft_sim::traffic::KEY;
 use raft_sim::{Micros, Term};
 
 const WRITES: Text = Text::new("Writes", "Das Schreiben");
+const HAVE_STOPPED: Text = Text::new("have stopped", "stockt");
+const TAKE_LONGER: Text = Text::new("take longer", "dauert länger");
 
 pub(super) fn starts() -> LineContent {
     let key = KEY;
@@ -34,10 +36,15 @@ pub(super) fn stops() -> LineContent {
     }
 }
 
-pub(super) fn stalled(write: &str, cause: Option<Fault>) -> LineContent {
+pub(super) fn stalled(write: &str, cause: Option<Fault>, has_only_slowed: bool) -> LineContent {
     LineContent {
         subject: WRITES.into(),
-        says: say!("have stopped", "stockt"),
+        says: if has_only_slowed {
+            TAKE_LONGER
+        } else {
+            HAVE_STOPPED
+        }
+        .into(),
         why: match cause {
             Some(fault) => delayed(fault, write),
             None => say!(
@@ -54,7 +61,7 @@ pub(super) fn slowed(wait: Micros) -> LineContent {
     let wait = hundredths(wait);
     LineContent {
         subject: WRITES.into(),
-        says: say!("take longer", "dauert länger"),
+        says: TAKE_LONGER.into(),
         why: say!(
             "The client waited {wait} for one",
             "Der Client hat einmal {wait} gewartet"

@@ -148,7 +148,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     // States.
     (Effect, "No majority: # of # nodes (is|are) running", |c| c.words.numbers == [running(c), c.facts.0.nodes().into()] && running(c) < c.facts.majority()),
     (Effect, "No node has enough links left: a majority takes # nodes", |c| c.facts.nodes(|node| c.facts.has_majority(node)).is_empty() && c.number(0) == c.facts.majority()),
-    (Effect, "There are # groups, and none has the # running nodes of a majority", |c| {
+    (Effect, "There are # groups, and none is large enough: a majority is # running nodes", |c| {
         let groups = c.facts.groups();
         let is_small = |group: &Vec<NodeId>| (group.iter().filter(|node| c.facts.runs(**node)).count() as u64) < c.number(1);
         c.words.numbers == [groups.len() as u64, c.facts.majority()] && groups.iter().all(is_small)
@@ -178,9 +178,9 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
     (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c)),
     (Effect, "Writes take longer", |c| has_kept_its_leader(c) && c.facts.has_acted(sets_conditions)),
-    (Plain, r"The client waited [\d.]+ s for one", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. }))),
+    (Plain, r"The client waited #\.# s for one", has_had_outage),
     (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
-    (Effect, r"Writes resumed after [\d.]+ s", |c| c.facts.records().any(|record| matches!(record.what, EventKind::WritesResumed { .. })) && !have_only_slowed(c)),
+    (Effect, r"Writes resumed after #\.# s", |c| has_had_outage(c) && !have_only_slowed(c)),
     (Plain, "No confirmed write was lost", |c| c.facts.0.violations().next().is_none()),
     (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
     (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
@@ -197,9 +197,14 @@ pub(super) const CLAIMS: &[Claim] = &[
         c.facts.0.entry(node, raft_sim::Index(c.number(0))).is_some_and(|entry| entry.id.term.0 == c.number(1) && entry.committed_by_leader)
     })),
     (Plain, "That is why a new leader adds an empty .start. entry", |c| c.facts.0.node_ids().any(|node| c.facts.has(node, "start"))),
-    (Plain, "The client sent it twice, so entries # and # both hold it|N skips the second", |c| c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).len() > 1)),
+    (Plain, "The client sent it again, so entries # and # both hold it", |c| c.facts.0.node_ids().any(|node| {
+        c.words.numbers.iter().all(|index| c.facts.copies(node, c.command()).iter().any(|entry| entry.id.index.0 == *index))
+    })),
+    (Plain, "N skips entry #", |c| c.facts.0.node_ids().any(|node| c.facts.0.is_repeat(node, raft_sim::Index(c.number(0))))),
     (Effect, "N answers the client|It came from N", |c| c.facts.0.submissions().any(|one| one.state.is_settled())),
-    (Plain, "N had accepted CMD, but did not confirm it, so the client asked again", |c| c.facts.0.submissions().any(|one| one.attempts > 1)),
+    (Plain, "N had accepted CMD, but did not confirm it, so the client asked again", |c| {
+        c.facts.0.submissions().any(|one| one.attempts > 1) && c.facts.records().any(|record| record.node == Some(c.node(0)) && matches!(record.what, EventKind::Accepted { .. }))
+    }),
     (Effect, "CMD (is stuck|waits for a leader|may be lost)", |c| !c.facts.is_committed(c.command())),
     (Effect, "CMD will be replaced|Another leader has committed an entry in its place", |c| {
         c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).iter().any(|entry| !entry.committed_by_leader))
@@ -265,7 +270,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "Nodes ask before they start an election", |c| current_settings(c.facts.0).pre_vote),
     (Plain, "A leader without a majority stays", |c| !current_settings(c.facts.0).check_quorum),
     (Plain, "A leader without a majority steps down", |c| current_settings(c.facts.0).check_quorum),
-    (Effect, "You changed the conditions|(Links|Disks|Timeouts)((, | and )(disks|timeouts))* get new settings|All links are set to .*", |c| c.facts.actions().next().is_some_and(sets_conditions)),
+    (Effect, "You changed the conditions|(Links|Disks|Timeouts)((, | and )(disks|timeouts))* get new settings", |c| c.facts.actions().next().is_some_and(sets_conditions)),
 ];
 
 fn running(c: &Case) -> u64 {
@@ -393,6 +398,12 @@ fn have_only_slowed(c: &Case) -> bool {
     has_kept_its_leader(c) && c.facts.has_acted(sets_conditions) && last_fault < since
 }
 
+/// The clause's numbers are seconds and hundredths.
+fn has_had_outage(c: &Case) -> bool {
+    let hundredths = 100 * c.number(0) + c.number(1);
+    (c.facts.records()).any(|record| matches!(record.what, EventKind::WritesResumed { since } if record.at.since(since).0 / 10_000 == hundredths))
+}
+
 fn outage_since(c: &Case) -> Option<Instant> {
     c.facts.records().find_map(|record| match record.what {
         EventKind::WritesStalled { since } | EventKind::WritesResumed { since } => Some(since),
@@ -401,9 +412,10 @@ fn outage_since(c: &Case) -> Option<Instant> {
 }
 
 fn has_waited_in_vain(c: &Case) -> bool {
-    c.subjects()
-        .iter()
-        .all(|node| timed_out(c, *node) || lost_quorum(c, *node))
+    !c.subjects().is_empty()
+        && c.subjects()
+            .iter()
+            .all(|node| timed_out(c, *node) || lost_quorum(c, *node))
 }
 
 fn was_asked(c: &Case, node: NodeId) -> bool {
