@@ -140,13 +140,14 @@ impl Feed {
         self.story().iter().find(|line| !line.is_routine())
     }
 
-    /// Returns the line of an election that has just been won, unless an action or a loss has followed it.
+    /// Returns the line of an election that has just been won, unless an action or a violation has followed it.
     pub(super) fn new_leader(&self) -> Option<&Rc<lines::Line>> {
         let is_recent = |line: &&Rc<lines::Line>| self.unrest().until.since(line.at) < NEW_LEADER_PRIORITY;
         let recent = self.story().iter().take_while(is_recent);
         let mut ordinary = recent.take_while(|line| {
-            line.has_causes && line.content.state != State::Bad
-                || line.content.fact == Some(Fact::WritesBegin)
+            let is_violation =
+                line.content.state == State::Bad && line.content.fact != Some(Fact::NeverCommitted);
+            line.has_causes && !is_violation || line.content.fact == Some(Fact::WritesBegin)
         });
         ordinary.find(|line| matches!(line.content.fact, Some(Fact::Won(..))))
     }

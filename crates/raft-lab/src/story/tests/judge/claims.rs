@@ -176,11 +176,11 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "The client stops writing", |c| !c.facts.0.is_writing()),
     (Plain, "It counts n up, one write at a time", |c| c.facts.0.submissions().filter(|one| c.facts.0.is_routine(one.id) && !one.state.is_settled()).count() <= 1),
     (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
-    (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c)),
-    (Effect, "Writes take longer", |c| has_kept_its_leader(c) && c.facts.has_acted(sets_conditions)),
-    (Plain, r"The client waited #\.# s for one", has_had_outage),
+    (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c, latest_outage(c))),
+    (Effect, "Writes take longer", |c| has_kept_its_leader(c, latest_outage(c)) && c.facts.has_acted(sets_conditions)),
+    (Plain, r"The client waited #\.# s for one", |c| named_outage(c).is_some()),
     (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
-    (Effect, r"Writes resumed after #\.# s", |c| has_had_outage(c) && !have_only_slowed(c)),
+    (Effect, r"Writes resumed after #\.# s", |c| named_outage(c).is_some() && !have_only_slowed(c, named_outage(c))),
     (Plain, "No confirmed write was lost", |c| c.facts.0.violations().next().is_none()),
     (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
     (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
@@ -381,30 +381,31 @@ fn has_caught_up(c: &Case, node: NodeId) -> bool {
     committed.is_some_and(|committed| c.facts.last(node).index >= committed)
 }
 
-/// Returns `true` if one leader has been at work since the last write before the latest outage.
-fn has_kept_its_leader(c: &Case) -> bool {
-    let since = outage_since(c);
+/// Returns `true` if one leader has been at work since the start of an outage.
+fn has_kept_its_leader(c: &Case, since: Option<Instant>) -> bool {
     let is_change = |what: &EventKind| matches!(what, EventKind::Node(Event::RoleChanged { from, to, .. }) if [*from, *to].contains(&Role::Leader));
     let mut records = c.facts.records().take_while(|record| Some(record.at) >= since);
     c.facts.working_leader().is_some() && !records.any(|record| is_change(&record.what))
 }
 
-/// Returns `true` if nothing but new conditions explains the latest outage.
-fn have_only_slowed(c: &Case) -> bool {
+/// Returns `true` if nothing but new conditions explains an outage.
+fn have_only_slowed(c: &Case, since: Option<Instant>) -> bool {
     let actions = (c.facts.records())
         .filter(|record| matches!(&record.what, EventKind::Acted(action) if !sets_conditions(action)));
     let last_fault = actions.map(|record| record.at).next();
-    let since = outage_since(c);
-    has_kept_its_leader(c) && c.facts.has_acted(sets_conditions) && last_fault < since
+    has_kept_its_leader(c, since) && c.facts.has_acted(sets_conditions) && last_fault < since
 }
 
-/// The clause's numbers are seconds and hundredths.
-fn has_had_outage(c: &Case) -> bool {
+/// Returns the start of the outage whose duration the clause gives, in seconds and hundredths.
+fn named_outage(c: &Case) -> Option<Instant> {
     let hundredths = 100 * c.number(0) + c.number(1);
-    (c.facts.records()).any(|record| matches!(record.what, EventKind::WritesResumed { since } if record.at.since(since).0 / 10_000 == hundredths))
+    c.facts.records().find_map(|record| match record.what {
+        EventKind::WritesResumed { since } if record.at.since(since).0 / 10_000 == hundredths => Some(since),
+        _ => None,
+    })
 }
 
-fn outage_since(c: &Case) -> Option<Instant> {
+fn latest_outage(c: &Case) -> Option<Instant> {
     c.facts.records().find_map(|record| match record.what {
         EventKind::WritesStalled { since } | EventKind::WritesResumed { since } => Some(since),
         _ => None,
