@@ -57,6 +57,15 @@ pub(super) fn first() -> Result<()> {
     run_checked(first_tier("--tests").args(["--", "--skip=explore::exhaustive::"]))
 }
 
+/// With all cases, these take five minutes together. The first tier runs a few of their cases, and `cargo xtask check` all.
+const LONG_LAB_SWEEPS: [&str; 5] = [
+    "modes::opening::tests::one_fault::",
+    "modes::opening::tests::whole_visits::",
+    "story::tests::deviations::",
+    "strip::tests::each_prepared_edit",
+    "visit::tests::walk::",
+];
+
 /// Uses the build of plain `cargo test`, and all cases of the sweeps. Options for the test programs may follow.
 fn workspace(targets: &str) -> Result<Cmd<'static>> {
     // Many tests wait for processes or timers.
@@ -71,7 +80,12 @@ pub(super) fn core_sweeps() -> Result<()> {
 }
 
 pub(super) fn all_but_core() -> Result<()> {
-    run_checked(workspace("--exclude=raftarium-core --tests")?)
+    let skipped = LONG_LAB_SWEEPS.map(|name| format!("--skip={name}"));
+    run_checked(workspace("--exclude=raftarium-core --tests")?.args(skipped))
+}
+
+pub(super) fn lab_sweeps() -> Result<()> {
+    run_checked(workspace("--exclude=raftarium-core --lib")?.args(LONG_LAB_SWEEPS))
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.

@@ -75,6 +75,7 @@ const LONG_TIER: &[Stage] = &[
     ("systems", systems, &[CLIPPY], "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, &[GIT], "the core passes the published tests of etcd's raft"),
     ("release", native::release, &[], "recordings replay to the same fingerprints in a release build"),
+    ("lab-sweeps", native::lab_sweeps, &[CPP], "the longest sweeps of the lab, with all cases"),
     ("ignored", native::ignored, system::CLIENTS, "the ignored tests: long sweeps, and bugs that a script plants for the checker"),
     ("latest-trunk", latest_trunk, PAGE, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
     ("stops", stops, PAGE_AND_BINARY, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
