@@ -267,6 +267,7 @@ test("the keyboard moves the focus between a node and its actions", async ({ lab
   await expect(page.locator('[data-actions] [data-command="stop"]')).toBeFocused();
   await page.keyboard.press("Shift+Tab");
   await expect(lab.node("B")).toBeFocused();
+  await expect(page.locator("[data-actions]")).toHaveCount(0);
   await page.keyboard.press("Shift+Enter");
   await expect(lab.actions()).toBeFocused();
   await page.keyboard.press("ArrowUp");
