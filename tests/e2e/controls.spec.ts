@@ -1048,7 +1048,7 @@ const AREAS: Record<string, Checks> = {
       await user.press("rewrite-invitation");
       await user.press("rule-prepared", ":nth-child(2)");
       await user.press("bet-loses-data");
-      await expect(page.locator('[data-verdict="unsafe"]')).toContainText("You win your bet", { timeout: 50_000 });
+      await expect(page.locator('[data-verdict="unsafe"]')).toContainText("so your bet counts", { timeout: 50_000 });
       await user.press("strip-compare");
       await says(page, '[data-dialog="strip"]', "no term has two leaders");
       await user.press("strip-compare");

@@ -45,7 +45,7 @@ for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 
     await expect(options(page).first()).toBeEnabled();
   });
 
-test("the keyboard alone answers and watches, a reload keeps the round, and Share gives its address", async ({ lab, page }) => {
+test("the keyboard alone answers and watches, a reload keeps the round, and Share gives the question", async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
   await page.goto("./#challenges");
   await lab.command("practice").press("Enter");
@@ -64,7 +64,7 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
   await lab.command("practice-next").press("Enter");
   await expect(panel(page)).toContainText("2 of 10");
   await lab.share("copy-link");
-  await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(address);
+  await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(`${address}&question=2`);
 });
 
 test("a double click on Next counts once, and the picture says who you are", async ({ lab, page }) => {

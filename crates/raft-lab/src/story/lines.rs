@@ -82,7 +82,7 @@ pub struct LineContent {
     /// What the line states, if other sentences depend on that.
     pub fact: Option<Fact>,
     pub about: About,
-    /// The title and the reason with their marks, which a [`Line`] has only here.
+    /// The title and the reason with their nouns marked. In a [`Line`], the other texts are plain.
     pub marked: [Marked; 2],
 }
 

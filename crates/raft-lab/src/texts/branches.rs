@@ -14,7 +14,7 @@ pub fn run_number(number: u32) -> String {
 pub fn branch_forked(old: &str, new: &str) -> String {
     say!(
         "You acted at an earlier moment, so the run continues on a new branch, \u{201c}{new}\u{201d}. \u{201c}{old}\u{201d} is unchanged.",
-        "Du hast zu einem früheren Zeitpunkt eingegriffen, deshalb geht der Lauf auf einem neuen Zweig weiter: \u{201e}{new}\u{201c}. \u{201e}{old}\u{201c} bleibt unverändert."
+        "Du hast früher im Lauf eingegriffen. Er geht auf einem neuen Zweig weiter: \u{201e}{new}\u{201c}. \u{201e}{old}\u{201c} bleibt unverändert."
     )
 }
 

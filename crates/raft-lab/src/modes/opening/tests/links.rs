@@ -209,7 +209,8 @@ fn stuck_or_restless_cluster_is_told_and_cured() {
                 "keeps changing",
                 "will not step down",
                 "No node can win",
-                "No majority",
+                "a majority is",
+                "enough links left",
             ]
             .into_iter()
             .find(|words| says.contains(words));
