@@ -65,6 +65,11 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await drop(lab, [{ name: "a.json", content: "nonsense" }]);
     await look(lab, name("bad-file"), 5);
     await drop(lab, [{ name: "a.json", content: await readFile(new URL("broken.json", import.meta.url), "utf8") }]);
+    if (size === "phone") {
+      // The sheet closes, so that the opened run is in sight.
+      await expect(page.locator("[data-law]")).toHaveCount(0);
+      await page.locator("body").press("l");
+    }
     await expect(page.locator('[data-law][data-state="broken"]')).toBeVisible();
     // Wait until everything has faded in.
     await page.waitForFunction(() => document.getAnimations().every(({ playState }) => playState !== "running"), null, { polling: 20 });
