@@ -7,10 +7,10 @@ use crate::features::actions::place::Surroundings;
 use crate::ui::geometry::{Point, Rect, Size, decimal};
 use crate::ui::keys::within;
 use crate::ui::widgets::focus;
+use crate::ui::widgets::select_all;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlElement, KeyboardEvent, NodeList};
+use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -122,11 +122,7 @@ fn element_bounds(card: &HtmlElement, of: &str) -> Option<Rect> {
 
 /// Enabled buttons of the card.
 fn buttons(card: &Element) -> Vec<Element> {
-    let found = card.query_selector_all("button:not(:disabled)").ok();
-    let button = |at: u32| found.as_ref()?.item(at)?.dyn_into().ok();
-    (0..found.as_ref().map_or(0, NodeList::length))
-        .filter_map(button)
-        .collect()
+    select_all(card, "button:not(:disabled)")
 }
 
 /// Handles the keys of a card. Tab moves the focus from the stage element through the card's buttons to the next

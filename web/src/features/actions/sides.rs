@@ -5,6 +5,7 @@ use crate::browser::listen::Listener;
 use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::ui::geometry::{Point, decimal};
+use crate::ui::widgets::select_all;
 use raft_sim::{NodeId, node_name};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlElement, KeyboardEvent};
@@ -152,14 +153,8 @@ fn cover_stage(dialog: &HtmlDialogElement, circles: &[NodeCircle]) {
         set_position(dialog, Point::new(bounds.left(), bounds.top()));
         size(dialog, bounds.width(), bounds.height());
     }
-    let Ok(buttons) = dialog.query_selector_all(".side-node") else {
-        return;
-    };
-    for (at, circle) in (0..).zip(circles) {
-        let button = buttons
-            .item(at)
-            .and_then(|button| button.dyn_into::<HtmlElement>().ok());
-        if let Some(button) = button {
+    for (button, circle) in select_all(dialog, ".side-node").into_iter().zip(circles) {
+        if let Ok(button) = button.dyn_into::<HtmlElement>() {
             let NodeCircle { centre, radius, .. } = *circle;
             set_position(&button, Point::new(centre.x - radius, centre.y - radius));
             size(&button, 2.0 * radius, 2.0 * radius);

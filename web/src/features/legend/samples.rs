@@ -11,8 +11,8 @@ use crate::stage::scene::{
 };
 use crate::stage::svg::{add, add_text, make, move_to, set, set_line, set_number};
 use crate::ui::geometry::{Point, Rect};
+use crate::ui::widgets::select_all;
 use raft_sim::{MessageKind, NodeId, PacketKind, Role, Running};
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// The attributes that make elements of the stage clickable, focusable or visible to screen readers.
@@ -99,11 +99,9 @@ pub fn picture(draw: fn(&Element)) -> Element {
     set(&svg, "focusable", "false");
     draw(&svg);
     for name in INTERACTIVE_ATTRIBUTES {
-        let Ok(found) = svg.query_selector_all(&format!("[{name}]")) else {
-            continue;
-        };
-        let elements = (0..found.length()).filter_map(|at| found.item(at)?.dyn_into::<Element>().ok());
-        elements.for_each(|element| drop(element.remove_attribute(name)));
+        for element in select_all(&svg, &format!("[{name}]")) {
+            let _ = element.remove_attribute(name);
+        }
     }
     svg
 }

@@ -1,38 +1,28 @@
 //! Highlights everything on the page that is related to the element under the pointer.
 
-use crate::browser::window;
+use crate::browser;
 use crate::stage::pointer;
+use crate::ui::widgets::select_all;
 use raft_lab::selection::cause::{Highlights, HoverTarget};
 use raft_sim::{EventId, Index, letter};
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// Highlights elements outside the diagram; the diagram's painter highlights those inside. Attributes are
 /// set without the virtual DOM, so that the page is not rendered again whenever the pointer moves.
 pub(super) fn highlight(highlights: &Highlights) {
-    let Some(document) = window().document() else {
+    let Some(page) = browser::element(":root") else {
         return;
     };
-    let each = |selector: &str, what: &dyn Fn(&Element)| {
-        let Ok(found) = document.query_selector_all(selector) else {
-            return;
-        };
-        for at in 0..found.length() {
-            if let Some(element) = found.get(at).and_then(|node| node.dyn_into::<Element>().ok()) {
-                what(&element);
-            }
-        }
-    };
     let wanted = selectors(highlights);
-    each("[data-lit]:not(.spacetime-svg *)", &|element| {
+    for element in select_all(&page, "[data-lit]:not(.spacetime-svg *)") {
         if wanted.is_empty() || !element.matches(&wanted).unwrap_or(false) {
             let _ = element.remove_attribute("data-lit");
         }
-    });
+    }
     if !wanted.is_empty() {
-        each(&wanted, &|element| {
+        for element in select_all(&page, &wanted) {
             let _ = element.set_attribute("data-lit", "true");
-        });
+        }
     }
 }
 
