@@ -14,6 +14,7 @@ mod command;
 mod consequence;
 mod election;
 mod late_effect;
+mod latest_action;
 mod logs;
 mod network;
 mod retry;

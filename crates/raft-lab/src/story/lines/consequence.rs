@@ -46,23 +46,23 @@ impl Consequence {
                 None => texts::can_vote(a, b),
             },
             Action::Partition { .. } => leadership(None, network),
-            Action::MendAll if !network.restarted.is_empty() && network.running_leaders().len() == 1 => {
-                let leader = network.running_leaders()[0].0;
-                format!(
-                    "{}. {}",
-                    texts::are_back(&network.restarted),
-                    texts::reaches_all(leader)
-                )
+            Action::MendAll => {
+                let action = &network.latest_action;
+                let is_idle = !action.has_healed_leader && action.restarted.is_empty() && !network.deviates;
+                let effect = match network.running_leaders()[..] {
+                    [] => texts::no_leader(network.quorum()),
+                    [_] if is_idle => texts::NOTHING_CHANGES.into(),
+                    [(leader, _)] => texts::reaches_all(leader),
+                    ref leaders => texts::leaders_meet(
+                        &Vec::from_iter(leaders.iter().map(|(node, _)| *node)),
+                        network.deviates,
+                    ),
+                };
+                match action.restarted[..] {
+                    [] => effect,
+                    _ => format!("{}. {effect}", texts::are_back(&action.restarted)),
+                }
             }
-            Action::MendAll => match network.running_leaders()[..] {
-                [] => texts::no_leader(network.quorum()),
-                [_] if !network.has_healed_leader && !network.deviates => texts::NOTHING_CHANGES.into(),
-                [(leader, _)] => texts::reaches_all(leader),
-                ref leaders => texts::leaders_meet(
-                    &Vec::from_iter(leaders.iter().map(|(node, _)| *node)),
-                    network.deviates,
-                ),
-            },
             // The election that follows has its own line.
             Action::Stop { node }
                 if network

@@ -148,7 +148,9 @@ impl Election {
                 why,
                 ..
             }) => match (self.withdraw_candidate(node), why) {
-                (_, RoleReason::HeardLeader { .. }) if network.leaders_found >= GIVING_UP_TOLD => {
+                (_, RoleReason::HeardLeader { .. })
+                    if network.latest_action.leaders_found >= GIVING_UP_TOLD =>
+                {
                     Effect::StaysInPlace
                 }
                 // It has met a newer term, so it does not just keep asking.
@@ -238,7 +240,7 @@ impl Election {
                 self.end = Some(End::Overtaken {
                     known_leader: Some((node, *leader)),
                 });
-                match network.leaders_found {
+                match network.latest_action.leaders_found {
                     0..=GIVING_UP_TOLD => Effect::MovesToTop,
                     _ => Effect::StaysInPlace,
                 }
@@ -501,7 +503,9 @@ impl Election {
             && matches!(first.why, RoleReason::ElectionTimeout { .. });
         // The story has given the cause twice by then.
         let is_third = self.rivals.len() == 2 && (named.len() == 1 || self.incumbent.is_some())
-            || named.iter().any(|node| network.is_late_candidate(*node));
+            || named
+                .iter()
+                .any(|node| network.latest_action.is_late_candidate(*node));
         match self.late_cause(first, network) {
             Some(cause) if !is_third => cause,
             _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),

@@ -1,8 +1,8 @@
 //! The state of the cluster according to the journal: running nodes, cut links, leaders and voters.
 
 use super::late_effect::EndedFault;
+use super::latest_action::LatestAction;
 use super::logs::Logs;
-use crate::conditions::sets_conditions;
 use crate::topology::islands::groups;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
@@ -51,8 +51,6 @@ pub(super) struct Network {
     durable: SortedMap<NodeId, Index>,
     /// The highest term that has had a leader.
     last_leader_term: Term,
-    /// How often a node has found its leader since the latest action.
-    pub(super) leaders_found: u32,
     /// The highest term that has had a candidate.
     pub(super) last_election_term: Term,
     /// How long the last three messages between nodes took. One delayed message is not a slow network.
@@ -71,16 +69,7 @@ pub(super) struct Network {
     /// The leader that has stopped, until another is elected.
     pub(super) lost_leader: Option<NodeId>,
     pub(super) ended_fault: Option<EndedFault>,
-    /// True if the latest action found a leader with a cut link, or a node that campaigns.
-    pub(super) has_healed_leader: bool,
-    /// The nodes that were restarted at the instant of the latest action.
-    pub(super) restarted: Vec<NodeId>,
-    /// True if an action has set delays, losses or timeouts, and no later one can hold up a leader with a majority.
-    has_new_conditions: bool,
-    /// The nodes that have asked for votes since the latest action, in that order.
-    candidates: Vec<NodeId>,
-    /// True if the latest gesture has made the links faster.
-    pub(super) has_sped_up: bool,
+    pub(super) latest_action: LatestAction,
     /// The last time at which the leader changed, or is known to have lacked a majority.
     disturbed_at: Instant,
     /// True if the latest candidate had asked for pre-votes.
@@ -139,14 +128,12 @@ impl Network {
         self.unrest.until = record.at;
         if let EventKind::Acted(action) = &record.what {
             self.ended_fault = EndedFault::after(action, record.at, self).filter(|_| !self.deviates);
-            self.leaders_found = 0;
-            self.candidates.clear();
-            if record.at > self.unrest.since {
-                self.restarted.clear();
-                self.has_sped_up = false;
+            if self.working_leader().is_none() || *action == Action::SplitClients {
+                self.disturbed_at = record.at;
             }
-            self.note_action(action, record.at);
-            self.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
+            let is_later = record.at > self.unrest.since;
+            self.latest_action.replace(action, is_later, &self.transit_times);
+            self.latest_action.has_healed_leader = self.has_cut_leader() || !self.campaigning.is_empty();
         } else if self
             .ended_fault
             .is_some_and(|ended| ended.is_past(record.at, self))
@@ -222,24 +209,6 @@ impl Network {
         }
     }
 
-    /// Must be called before the action has changed anything.
-    fn note_action(&mut self, action: &Action, at: Instant) {
-        if self.working_leader().is_none() || *action == Action::SplitClients {
-            self.disturbed_at = at;
-        }
-        if let Action::SetAllLinks { dials } = action {
-            self.has_sped_up = self.transit_times.iter().all(|time| dials.latency.0 * 2 < time.0);
-        }
-        match action {
-            Action::Restart { node } => self.restarted.push(*node),
-            Action::Stop { node } => self.restarted.retain(|other| other != node),
-            Action::StallDisk { .. } | Action::Pause { .. } | Action::Suspend { .. } | Action::Cut { .. } => {
-                self.has_new_conditions = false;
-            }
-            _ => self.has_new_conditions |= sets_conditions(action),
-        }
-    }
-
     fn handle_node_event(&mut self, node: NodeId, event: &Event) {
         // Real nodes never start at the same instant. One that takes part is a member, however late it started.
         if matches!(
@@ -255,13 +224,13 @@ impl Network {
         } = event
         {
             self.has_pre_votes = *from == Role::PreCandidate;
-            if !self.candidates.contains(&node) {
-                self.candidates.push(node);
-            }
+            self.latest_action.add_candidate(node);
         }
         match event {
             Event::RoleChanged { term, .. } => self.last_election_term = self.last_election_term.max(*term),
-            Event::FollowsLeader { .. } => self.leaders_found = self.leaders_found.saturating_add(1),
+            Event::FollowsLeader { .. } => {
+                self.latest_action.leaders_found = self.latest_action.leaders_found.saturating_add(1);
+            }
             _ => {}
         }
         match event {
@@ -408,12 +377,7 @@ impl Network {
 
     /// Returns `true` if nothing but new conditions explains that no write was confirmed since this instant.
     pub(super) fn has_only_slowed(&self, since: Instant) -> bool {
-        self.has_new_conditions && self.disturbed_at < since && self.working_leader().is_some()
-    }
-
-    /// Returns `true` if two other nodes have asked for votes before this one, since the latest action.
-    pub(super) fn is_late_candidate(&self, node: NodeId) -> bool {
-        self.candidates.iter().skip(2).any(|other| *other == node)
+        self.latest_action.has_new_conditions && self.disturbed_at < since && self.working_leader().is_some()
     }
 
     pub(super) fn is_joint(&self) -> bool {

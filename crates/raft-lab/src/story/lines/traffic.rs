@@ -107,7 +107,7 @@ impl Traffic {
             EventKind::Acted(Action::StopWriting) => texts::stops(),
             // The wait belongs to the conditions that the user has just left.
             EventKind::WritesStalled { since } | EventKind::WritesResumed { since }
-                if network.has_sped_up && network.has_only_slowed(*since) =>
+                if network.latest_action.has_sped_up && network.has_only_slowed(*since) =>
             {
                 self.is_stalled = false;
                 return None;
