@@ -357,7 +357,9 @@ fn preset_is_one_row() {
         visit.act(action, 0);
     }
     assert_eq!(visit.rows().len(), 2, "{:#?}", visit.rows());
-    visit.assert_told(&["You changed the conditions. Links, disks and timeouts get new settings."]);
+    visit.assert_told(&[
+        "You set the network to WAN. A message takes about 80 ms, and the links lose 1 in 100.",
+    ]);
 }
 
 #[test]

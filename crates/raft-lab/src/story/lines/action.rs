@@ -6,6 +6,7 @@ mod texts;
 use super::consequence::Consequence;
 use super::network::Network;
 use super::{Effect, Fact, LineContent};
+use crate::conditions::presets::Preset;
 use crate::conditions::rule::Rule;
 use crate::conditions::{sets_conditions, starts_writing};
 use crate::story::about::About;
@@ -219,6 +220,14 @@ impl UserAction {
         }
     }
 
+    fn preset(&self) -> Option<Preset> {
+        let sets_links = |preset: &Preset| {
+            let dials = preset.conditions().link;
+            self.action == Action::SetAllLinks { dials }
+        };
+        Preset::ALL.into_iter().find(sets_links)
+    }
+
     fn description(&self) -> LineContent {
         let all = std::iter::once(&self.action).chain(&self.other_kinds);
         match self.action {
@@ -226,9 +235,12 @@ impl UserAction {
             Action::Restart { .. } if self.count > 1 => return texts::restarts(all, self.is_by_user),
             _ => {}
         }
-        let (says, mut why) = texts::action(&self.action, self.count, &self.sides, self.leader_term);
+        let (mut says, mut why) = texts::action(&self.action, self.count, &self.sides, self.leader_term);
         if !self.other_kinds.is_empty() {
             why = texts::conditions(all);
+        }
+        if let Some(preset) = self.preset().filter(|_| self.is_by_user) {
+            (says, why) = texts::preset(preset);
         }
         if self.explains_timers {
             why = format!("{why}. {TIMERS}");

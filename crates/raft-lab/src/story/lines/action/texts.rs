@@ -1,8 +1,9 @@
 //! Texts for actions.
 
+use crate::conditions::presets::Preset;
 use crate::conditions::rule::Rule;
 use crate::conditions::texts::rule_name;
-use crate::format::with_capital;
+use crate::format::{span, with_capital};
 use crate::i18n::{Language, Text, language};
 use crate::nouns::node_name;
 use crate::say;
@@ -205,6 +206,25 @@ pub(super) fn restarts<'a>(actions: impl Iterator<Item = &'a Action>, is_by_user
         ),
         ..LineContent::default()
     }
+}
+
+pub(super) fn preset(preset: Preset) -> (String, String) {
+    let (name, link) = (crate::conditions::texts::preset(preset), preset.conditions().link);
+    let latency = span(link.latency);
+    let why = match link.loss_per_million / 10_000 {
+        0 => say!(
+            "A message takes about {latency}",
+            "Eine Nachricht braucht etwa {latency}"
+        ),
+        lost => say!(
+            "A message takes about {latency}, and the links lose {lost} in 100",
+            "Eine Nachricht braucht etwa {latency}, und die Verbindungen verlieren {lost} von 100"
+        ),
+    };
+    (
+        say!("set the network to {name}", "hast das Netz auf {name} gestellt"),
+        why,
+    )
 }
 
 /// Names the kinds of conditions that changed together.
