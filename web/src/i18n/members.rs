@@ -2,7 +2,6 @@
 
 use crate::i18n::Text;
 use raft_lab::say;
-use raft_sim::Letter;
 
 pub const OLD: Text = Text::new("old", "alt");
 pub const NEW: Text = Text::new("new", "neu");
@@ -33,7 +32,7 @@ pub fn quorum_of(name: &str, of: usize) -> String {
     say!("{name}: {of}", "{name}: {of}")
 }
 
-pub fn hands_over(to: Letter) -> String {
+pub fn hands_over(to: impl std::fmt::Display) -> String {
     say!("transfer to {to}", "übergibt an {to}")
 }
 

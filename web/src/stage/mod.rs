@@ -3,6 +3,7 @@
 //! Each frame changes only the SVG elements that differ from the previous frame, without yew's virtual DOM. A
 //! [`Scene`] determines the contents, and a [`Layout`] their positions.
 
+mod badge;
 pub mod board;
 mod camera;
 pub(crate) mod client;

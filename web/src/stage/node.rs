@@ -1,6 +1,7 @@
 //! Draws a node: a disc with its name, role, election timer and votes, and a label with its term.
 
 use crate::i18n;
+use crate::stage::badge::badge;
 use crate::stage::board::signs::dots;
 use crate::stage::layout::{LabelDetail, Layout, Position, count_as_f64, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
@@ -273,7 +274,7 @@ impl NodeSvg {
     /// election or a commit. Returns true if it showed an election or a commit.
     pub(crate) fn paint(&mut self, mark: &NodeMark, selected: bool, can_pulse: bool) -> bool {
         if self.shown_name.changes_to(Some(node_name(mark.id))) {
-            let (text, share) = texts::badge(node_name(mark.id));
+            let (text, share) = badge(node_name(mark.id));
             self.name.set_text_content(Some(&text));
             set(&self.name, "transform", &format!("scale({})", decimal(share, 1)));
             self.fact.forget();
@@ -403,7 +404,7 @@ impl NodeSvg {
         if let Fact::Voted(candidate) = fact {
             let (at, half) = (self.radius * 0.72, (self.radius * 0.3).max(6.0));
             add_rect(&self.ballot, "", Rect::around(Point::new(at, -at), half), 3.0);
-            let (name, share) = texts::badge(node_name(candidate));
+            let (name, share) = badge(node_name(candidate));
             add_text(
                 &self.ballot,
                 "",
@@ -496,8 +497,8 @@ fn fact_text(fact: Fact, term: u64) -> String {
         Fact::Leads => texts::with_term(&i18n::LEADER_ROLE, term),
         Fact::Votes(_) => texts::with_term(&i18n::CANDIDATE, term),
         Fact::PreVotes(_) => texts::with_term(&texts::PRE_VOTING, term),
-        Fact::Voted(candidate) => texts::voted(term, node_name(candidate)),
-        Fact::HandsOver(to) => i18n::hands_over(node_name(to)),
+        Fact::Voted(candidate) => texts::voted(term, badge(node_name(candidate)).0),
+        Fact::HandsOver(to) => i18n::hands_over(badge(node_name(to)).0),
         Fact::ReceivingSnapshot(percent) => i18n::receiving_snapshot(percent),
         Fact::Learner => texts::with_term(&i18n::LEARNER, term),
         Fact::Outside => i18n::OUTSIDE.into(),

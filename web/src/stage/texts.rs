@@ -179,35 +179,6 @@ pub fn progress(matched: u64, next: u64) -> [String; 2] {
     [format!("matchIndex {matched}"), format!("nextIndex {next}")]
 }
 
-/// Returns a node's name as it fits into a disc, and the share of the usual font size: `S1` for `Server 1`.
-pub fn badge(name: impl Display) -> (String, f64) {
-    let name = name.to_string();
-    let name = name
-        .split(" (")
-        .next()
-        .unwrap_or_default()
-        .trim_matches(['(', ')', '.']);
-    let stem = name.trim_end_matches(|char: char| char.is_ascii_digit());
-    let end = if stem == name {
-        name.rsplit_once(' ').map_or("", |(_, word)| word)
-    } else {
-        &name[stem.len()..]
-    };
-    let start = name.chars().take(if end.is_empty() { 3 } else { 1 });
-    let text: String = if name.chars().count() > 3 {
-        start.chain(end.chars()).take(3).collect()
-    } else {
-        name.to_owned()
-    };
-    let share = match text.chars().count() {
-        _ if text.starts_with('#') => 1.0,
-        0 | 1 => 1.0,
-        2 => 0.8,
-        _ => 0.6,
-    };
-    (text, share)
-}
-
 pub fn missing(node: impl Display, index: u64) -> String {
     say!(
         "{node} has no entry {index}: no match",

@@ -1,6 +1,7 @@
 //! Draws the logs of a strip's panel, with the signs of the board.
 
 use crate::i18n;
+use crate::stage::badge::badge;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::signs::CellSvg;
 use crate::stage::board::table::{Cell, Mark, Status};
@@ -8,7 +9,6 @@ use crate::stage::layout::count_as_f64;
 use crate::stage::node::CROWN_PATH;
 use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_text, make, move_to, push_number, set, set_flag, set_number};
-use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
 use raft_lab::story::entry::is_no_op;
 use raft_lab::strip::logs::{self, Logs};
@@ -147,7 +147,7 @@ fn draw_node(group: &Element, logs: &Logs, row: &logs::Row, middle: f64) {
     for (name, value) in [("cx", DISC_X), ("cy", middle), ("r", radius)] {
         set_number(&disc, name, value);
     }
-    let (name, share) = texts::badge(node_name(row.node));
+    let (name, share) = badge(node_name(row.node));
     add_text(
         group,
         "row-name",

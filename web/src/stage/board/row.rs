@@ -1,5 +1,6 @@
 //! Draws one row of the log board: the node's letter, its snapshot, its entries and its state.
 
+use crate::stage::badge::badge;
 use crate::stage::board::Geometry;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::grid::Grid;
@@ -174,7 +175,7 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
     for (name, value) in [("cx", x), ("cy", middle), ("r", radius)] {
         set_number(&disc, name, value);
     }
-    let (name, share) = texts::badge(head.name);
+    let (name, share) = badge(head.name);
     let size = (radius * 1.5).min(14.0) * share;
     add_text(
         backdrop,
