@@ -20,6 +20,8 @@ async function covered(lab: Lab): Promise<string[]> {
     const notice = document.querySelector("[data-notice]")!;
     const box = notice.getBoundingClientRect();
     const found: string[] = [];
+    const header = document.querySelector('[data-compact="true"] .top');
+    if (header && innerHeight >= 620 && box.top < header.getBoundingClientRect().bottom) found.push("the header");
     // An open dialog covers the rest of the page anyway.
     const dialog = document.querySelector("dialog[open]");
     for (const one of (dialog ?? document).querySelectorAll(free)) {
