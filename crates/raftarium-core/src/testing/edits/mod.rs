@@ -19,6 +19,7 @@ mod expression;
 mod names;
 pub(crate) mod node;
 mod parse;
+mod refusal;
 #[cfg(test)]
 mod tests;
 mod tokens;
