@@ -24,7 +24,7 @@ mod table;
 mod votes;
 
 pub use error::TableError;
-pub use history::{Election, Holder, Occurs, Refutation, Witness, occurs, occurs_later};
+pub use history::{Election, Holder, Occurs, Refutation, Witness, occurs, occurs_among_more, occurs_later};
 pub use paste::Reading;
 pub use proof::{NoProof, abandon_proof, prove_election, prove_loss};
 #[expect(deprecated, reason = "they have been released")]

@@ -10,8 +10,9 @@ mod refute;
 pub use play::{Election, Witness};
 pub use refute::{Holder, Refutation};
 
-use super::Table;
 use super::safety::rank;
+use super::{Row, Table};
+use crate::Settings;
 use raft::{NodeId, Term};
 
 /// Whether a table can occur by its highest term.
@@ -59,6 +60,21 @@ pub fn occurs_later(table: &Table) -> Option<Table> {
         let later = in_term(table, Term(term), |own| own < highest)?;
         witness(&later).map(|_| later)
     })
+}
+
+/// Returns the smallest cluster with more nodes in which a run reaches these logs, by the same term. The other nodes
+/// come last, and their logs are empty.
+#[must_use]
+pub fn occurs_among_more(table: &Table) -> Option<Table> {
+    let mut rows = table.rows().to_vec();
+    while rows.len() < Settings::NODES_MAX as usize {
+        rows.push(Row::default());
+        let larger = Table::new((1..).zip(rows.clone()).collect()).ok()?;
+        if refute::refute(&Goal::of(&larger)).is_none() && witness(&larger).is_some() {
+            return Some(larger);
+        }
+    }
+    None
 }
 
 /// Moves the nodes to `term`, except for those whose own term `stays`.

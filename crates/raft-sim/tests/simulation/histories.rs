@@ -211,6 +211,26 @@ fn figures_7_and_8_occur() {
     }
 }
 
+/// Question 3 of the Raft quiz in Ongaro's dissertation: could a follower have this log beside the leader of term 7, in a
+/// cluster of six?
+#[test]
+fn quiz_of_the_user_study_gets_the_published_answers() {
+    for (follower, can_occur) in [
+        ("1,1,2,2,3", false),
+        ("1,1,2,2,4,5", false),
+        ("1,1,6,6,6,6,6", true),
+        ("1,1,3,3,2,2", false),
+        ("1,1,1,1,1,1", true),
+    ] {
+        let table = Table::from_address(&format!("1,1,3,3,3,5,term7/{follower}"));
+        let has_run = |table: Table| {
+            matches!(given::occurs(&table), Occurs::Yes(_))
+                || given::occurs_among_more(&table).is_some_and(|larger| larger.rows().len() <= 6)
+        };
+        assert_eq!(table.is_ok_and(has_run), can_occur, "{follower}");
+    }
+}
+
 #[test]
 fn largest_tables_occur() {
     for seed in sweep::sample(0..8) {
