@@ -107,6 +107,22 @@ pub fn decision_says(language: Language, decision: &Decision) -> String {
     }
 }
 
+/// The position of the paper's clause that a decision is about: the first that is false, or else the last that the
+/// edit has changed.
+#[must_use]
+pub fn disputed_clause(decision: &Decision) -> Option<usize> {
+    let (paper, ours) = (
+        Expression::of_paper(decision.rule),
+        Expression::parse(decision.rule, &decision.text).ok(),
+    );
+    let (clauses, ours) = (
+        paper.clauses(),
+        ours.as_ref().map(Expression::clauses).unwrap_or_default(),
+    );
+    let failed = (clauses.iter()).position(|clause| !clause.evaluate(&decision.inputs).is_true());
+    failed.or_else(|| (clauses.iter()).rposition(|clause| !ours.iter().any(|own| own.is_same_as(clause))))
+}
+
 /// What the paper's rule decides instead, and why: "the paper's rule would refuse: A's log is shorter".
 #[must_use]
 pub fn paper_says(language: Language, decision: &Decision) -> String {
@@ -117,9 +133,24 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
         .unwrap_or_default();
     let (term, ours) = (number(Name::Term), number(Name::CurrentTerm));
     let word = |english, german| language.choose(english, german).to_owned();
-    let paper = Expression::of_paper(decision.rule);
-    let failed = (paper.clauses().iter()).position(|clause| !clause.evaluate(&decision.inputs).is_true());
+    let clause = disputed_clause(decision);
+    let failed = clause.filter(|_| !decision.by_paper.is_true());
     let why = match (decision.rule, failed) {
+        (RuleName::Vote | RuleName::Accept, None) if clause == Some(0) => tr!(
+            language,
+            "{from}’s term {term} is not older than term {ours}",
+            "Term {term} von {from} ist nicht älter als Term {ours}"
+        ),
+        (RuleName::Vote, None) if clause == Some(1) => tr!(
+            language,
+            "it has voted for no other node in term {ours}",
+            "er hat in Term {ours} für keinen anderen Knoten gestimmt"
+        ),
+        (RuleName::Vote | RuleName::Accept, None)
+            if clause.is_none() && decision.result != decision.by_paper =>
+        {
+            word("all its conditions hold", "alle ihre Bedingungen gelten")
+        }
         (RuleName::Follow, _) => {
             let commit = rule_value(decision.by_paper);
             return tr!(
@@ -234,7 +265,8 @@ pub fn quote_clause(language: Language, clause: &Clause<'_>, decision: &Decision
 }
 
 /// Quotes the clause of an edited rule that decides, unless it is a constant or the edit has only dropped one.
-fn quote(language: Language, decision: &Decision) -> Option<String> {
+#[must_use]
+pub fn own_clause(language: Language, decision: &Decision) -> Option<String> {
     let (ours, paper) = (
         Expression::parse(decision.rule, &decision.text).ok()?,
         Expression::of_paper(decision.rule),
@@ -250,7 +282,7 @@ fn quote(language: Language, decision: &Decision) -> Option<String> {
 
 fn reason(language: Language, decision: &Decision) -> String {
     let paper = paper_says(language, decision);
-    match quote(language, decision) {
+    match own_clause(language, decision) {
         Some(quote) => tr!(
             language,
             "in your rule, {quote}; {paper}",
