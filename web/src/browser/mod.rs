@@ -5,6 +5,7 @@ pub mod address;
 pub mod ask;
 pub mod crash;
 pub mod files;
+pub mod fonts;
 pub mod frames;
 pub mod gallery;
 pub mod host;
@@ -18,7 +19,10 @@ use js_sys::{Object, Promise, Reflect};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{CustomEvent, CustomEventInit, Element, Window};
+use web_sys::{
+    CanvasRenderingContext2d, CssStyleDeclaration, CustomEvent, CustomEventInit, Element, HtmlCanvasElement,
+    Window,
+};
 
 /// Returns the browser's window. A page always has one.
 pub fn window() -> Window {
@@ -48,6 +52,31 @@ pub fn is_visible() -> bool {
 /// Returns the first element of the page that matches a selector.
 pub fn element(selector: &str) -> Option<Element> {
     window().document()?.query_selector(selector).ok()?
+}
+
+/// Creates a canvas of this size and its drawing context.
+pub fn canvas((width, height): (u32, u32)) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
+    let canvas: HtmlCanvasElement = window()
+        .document()?
+        .create_element("canvas")
+        .ok()?
+        .dyn_into()
+        .ok()?;
+    canvas.set_width(width);
+    canvas.set_height(height);
+    let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
+    Some((canvas, context))
+}
+
+/// Returns the computed style of an element.
+pub fn style(element: &Element) -> Option<CssStyleDeclaration> {
+    window().get_computed_style(element).ok().flatten()
+}
+
+/// Returns the value of a design token, such as `--paper`.
+pub fn root_style(name: &str) -> String {
+    let value = element(":root").and_then(|root| style(&root)?.get_property_value(name).ok());
+    value.unwrap_or_default().trim().to_owned()
 }
 
 pub fn has_dialog() -> bool {

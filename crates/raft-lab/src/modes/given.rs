@@ -34,7 +34,7 @@ pub fn is_at_table(history: &History) -> bool {
 impl Given {
     pub(super) fn history_of(&mut self, table: &Table) -> Rc<Strip> {
         self.strip.take_if(|strip| {
-            strip.language != language() || strip.answer.as_ref().is_none_or(|answer| answer.table != *table)
+            strip.language != language() || strip.answer().is_none_or(|answer| answer.table != *table)
         });
         Rc::clone(self.strip.get_or_insert_with(|| Rc::new(Strip::of_table(table))))
     }
@@ -50,7 +50,7 @@ impl Given {
     /// Returns the panels of the run in sight, unless the user has acted in it.
     pub(crate) fn panels(&self, history: &History) -> Option<&[Panel]> {
         let strip = self.strip.as_ref()?;
-        (strip.recording.is_some() && strip.is_of(history.run())).then_some(&strip.panels)
+        (strip.recording().is_some() && strip.is_of(history.run())).then_some(&strip.panels)
     }
 
     /// Returns the caption at the table, and at the end of each term on the way to it.

@@ -167,7 +167,7 @@ impl Logs {
 
 /// The run has been played to its end once, so that the timeline has all of it.
 fn run_of(strip: &Strip) -> Option<Run> {
-    let mut run = Run::open(strip.recording.as_ref()?).ok()?;
+    let mut run = Run::open(strip.recording()?).ok()?;
     run.advance_to(run.end());
     run.seek(Instant::ZERO);
     Some(run)

@@ -50,7 +50,7 @@ impl Rewritten {
     /// Writes the strip again after a change of language.
     pub(crate) fn follow_language(&mut self) {
         if let Some(strip) = self.strip.as_ref().filter(|strip| strip.language != language()) {
-            self.strip = strip.recording.as_ref().and_then(Strip::of_harm).map(Rc::new);
+            self.strip = strip.recording().and_then(Strip::of_harm).map(Rc::new);
         }
     }
 
@@ -61,7 +61,7 @@ impl Rewritten {
 
     /// Shows the run of a strip, paused before the first thing that matters.
     pub fn open(parts: &mut Parts, strip: &Strip) {
-        let Some(recording) = &strip.recording else {
+        let Some(recording) = strip.recording() else {
             return;
         };
         if !strip.is_of(parts.history.run()) {
@@ -98,7 +98,7 @@ fn start(parts: &mut Parts, recording: &Recording, strip: &Strip) -> Option<()> 
     // The timeline then has the whole run.
     run.advance_to(strip.panels.last()?.at);
     parts.start_run(run);
-    parts.history.rename_current(&match strip.harm {
+    parts.history.rename_current(&match strip.harm() {
         Some(_) => say!("Your Raft", "Dein Raft"),
         None => say!("The paper’s Raft", "Das Raft des Papers"),
     });
@@ -152,7 +152,7 @@ impl Mode for Rewritten {
     }
 
     fn focus(&self, cluster: &Cluster) -> Focus {
-        let (text, nodes, index) = match self.at_harm(cluster).and_then(|strip| strip.harm.as_ref()) {
+        let (text, nodes, index) = match self.at_harm(cluster).and_then(|strip| strip.harm()) {
             Some(Harm::LostWrite {
                 command,
                 entry,

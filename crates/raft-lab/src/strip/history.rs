@@ -6,10 +6,10 @@ mod texts;
 
 use super::logs::{Cell, Logs, Row, views};
 use super::texts::{CUT_OFF, STOPPED};
-use super::{Panel, Strip};
+use super::{Kind, Panel, Strip};
 use crate::i18n::language;
 use raft_sim::given::{self, Election, Holder, Occurs, Refutation, Table, Witness};
-use raft_sim::{Cluster, Index, NodeView, Observed, Role, Running, Term};
+use raft_sim::{Cluster, Index, NodeView, Observed, Recording, Role, Running, Term};
 
 /// A longer history leaves out its earliest panels.
 const PANELS_MAX: usize = 16;
@@ -26,11 +26,14 @@ pub struct Answer {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    Yes,
-    /// `later` has the same logs in a term in which they do occur.
+    /// The real core gets there in this run.
+    Yes(Recording),
     No {
+        /// The same logs in a later term, in which they do occur.
         later: Option<Table>,
-        /// `true` if they occur in no later term either.
+        /// The same logs in a cluster with more nodes, in which they do occur.
+        larger: Option<Table>,
+        /// `true` if these nodes alone get them in no later term either.
         is_final: bool,
     },
     Undecided,
@@ -39,42 +42,31 @@ pub enum Verdict {
 impl Strip {
     /// For "yes", it has the run, and a panel for each election. For "no", it has the table with the reason.
     pub fn of_table(table: &Table) -> Self {
-        let (verdict, panels, omitted, recording) = match given::occurs(table) {
+        let (verdict, panels, omitted) = match given::occurs(table) {
             Occurs::Yes(mut witness) => {
                 let cells: usize = table.rows().iter().map(|row| row.terms.len()).sum();
                 let shown = PANELS_MAX.min(CELLS_MAX / cells.max(1));
                 let omitted = witness.elections.len().saturating_sub(shown);
-                let recording = witness.run.recording();
-                (
-                    Verdict::Yes,
-                    elections(&mut witness, omitted),
-                    omitted,
-                    Some(recording),
-                )
+                let verdict = Verdict::Yes(witness.run.recording());
+                (verdict, elections(&mut witness, omitted), omitted)
             }
             Occurs::No(reason) => {
-                let later = given::occurs_later(table);
-                (
-                    Verdict::No {
-                        later,
-                        is_final: reason.is_final,
-                    },
-                    vec![refuted(table, &reason)],
-                    0,
-                    None,
-                )
+                let verdict = Verdict::No {
+                    later: given::occurs_later(table),
+                    larger: given::occurs_among_more(table),
+                    is_final: reason.is_final,
+                };
+                (verdict, vec![refuted(table, &reason)], 0)
             }
-            _ => (Verdict::Undecided, Vec::new(), 0, None),
+            _ => (Verdict::Undecided, Vec::new(), 0),
         };
-        let (title, remark) = texts::verdict(&verdict, table.highest_term(), panels.len());
+        let (title, remark) = texts::verdict(&verdict, table, panels.len());
         Self {
             title,
             rules: Vec::new(),
             panels,
             omitted,
-            recording,
-            harm: None,
-            answer: Some(Answer {
+            kind: Kind::Table(Answer {
                 table: table.clone(),
                 verdict,
                 remark,
@@ -158,6 +150,7 @@ fn panel(cluster: &Cluster, term: Term) -> Panel {
             term: node.status.term.0,
             leads: node.status.role == Role::Leader && !is_stopped,
             is_stopped,
+            is_member: true,
             votes: None,
             labels: Vec::from_iter(is_stopped.then(|| STOPPED.into())),
             cells: columns.clone().map_while(cell).collect(),

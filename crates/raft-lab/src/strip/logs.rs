@@ -3,6 +3,7 @@
 use super::facts::Focus;
 use super::texts;
 use crate::story::entry::short_content;
+use crate::topology::membership::{Membership, has_been_member};
 use raft_sim::{Cluster, EntryView, Event, EventKind, Index, NodeId, NodeView, Observed, Role, Running};
 
 /// Longer logs are folded.
@@ -27,6 +28,8 @@ pub struct Row {
     pub term: u64,
     pub leads: bool,
     pub is_stopped: bool,
+    /// `false` for a node that has been removed, or not yet admitted.
+    pub is_member: bool,
     /// Whether it grants or refuses its vote, in a panel about one election.
     pub votes: Option<bool>,
     /// Short remarks, such as "cut off" or its vote.
@@ -94,6 +97,7 @@ impl Logs {
                 term: node.status.term.0,
                 leads: node.status.role == Role::Leader && node.running != Running::Stopped,
                 is_stopped: node.running == Running::Stopped,
+                is_member: cluster.configuration().is_member(node.id),
                 votes: None,
                 labels: labels(cluster, &node, focus),
                 cells,
@@ -172,6 +176,12 @@ fn labels(cluster: &Cluster, node: &NodeView, focus: Option<&Focus>) -> Vec<Stri
     let is_alone = |node: NodeId| unreached(node).len() + 1 == cluster.node_ids().count();
     let mut apart = unreached(node.id);
     let mut labels = Vec::new();
+    match Membership::within(&cluster.configuration(), node.id) {
+        Membership::Voter => {}
+        Membership::Learner => labels.push(texts::LEARNER.into()),
+        Membership::Outside if has_been_member(node) => labels.push(texts::REMOVED.into()),
+        Membership::Outside => labels.push(texts::NO_MEMBER.into()),
+    }
     match node.running {
         Running::Stopped => labels.push(texts::STOPPED.into()),
         Running::Paused => labels.push(texts::PAUSED.into()),

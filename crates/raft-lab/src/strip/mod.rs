@@ -18,6 +18,7 @@ use crate::conditions::deviations::Deviations;
 use crate::i18n::{Language, language};
 use departure::departures;
 use facts::{Fact, Focus};
+use history::{Answer, Verdict};
 use logs::Logs;
 use raft_sim::edits::{Finding, Harm};
 use raft_sim::{Action, EventId, Instant, Recording, Run};
@@ -34,13 +35,20 @@ pub struct Strip {
     pub panels: Vec<Panel>,
     /// The number of earlier panels that are left out.
     pub omitted: usize,
-    /// `None` for the summary of the run in sight.
-    pub recording: Option<Recording>,
-    /// `None` for a summary, and for the replay with the paper's rules.
-    pub harm: Option<Harm>,
-    /// `Some` if it tells how a table could arise.
-    pub answer: Option<history::Answer>,
+    pub kind: Kind,
     pub language: Language,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// The run in sight, leader by leader.
+    Summary,
+    /// A run in which rewritten rules or switches do harm.
+    Harm { recording: Recording, harm: Harm },
+    /// The actions of such a run, replayed with the paper's rules.
+    WithPaper(Recording),
+    /// Whether and how a table of logs could arise.
+    Table(Answer),
 }
 
 /// A real moment of the run, and what has led to it since the panel before.
@@ -61,6 +69,33 @@ pub struct Panel {
 }
 
 impl Strip {
+    /// Returns the run that the panels are moments of, if it has one of its own.
+    pub const fn recording(&self) -> Option<&Recording> {
+        match &self.kind {
+            Kind::Harm { recording, .. }
+            | Kind::WithPaper(recording)
+            | Kind::Table(Answer {
+                verdict: Verdict::Yes(recording),
+                ..
+            }) => Some(recording),
+            Kind::Summary | Kind::Table(_) => None,
+        }
+    }
+
+    pub const fn harm(&self) -> Option<&Harm> {
+        match &self.kind {
+            Kind::Harm { harm, .. } => Some(harm),
+            _ => None,
+        }
+    }
+
+    pub const fn answer(&self) -> Option<&Answer> {
+        match &self.kind {
+            Kind::Table(answer) => Some(answer),
+            _ => None,
+        }
+    }
+
     /// Explains the harm that rewritten rules or switches do in a run. Returns `None` if they do none.
     pub fn of_harm(recording: &Recording) -> Option<Self> {
         let (deviations, departures, beginning) = departures(recording)?;
@@ -83,16 +118,17 @@ impl Strip {
             rules: texts::rules(&deviations),
             panels,
             omitted,
-            recording: Some(recording.clone()),
-            harm: Some(harm),
-            answer: None,
+            kind: Kind::Harm {
+                recording: recording.clone(),
+                harm,
+            },
             language: language(),
         })
     }
 
     /// Replays the same actions with the paper's rules. Returns `None` for a strip without a harm.
     pub fn with_paper(&self) -> Option<Self> {
-        let (harmed, harm) = (self.recording.as_ref()?, self.harm.as_ref()?);
+        let (harmed, harm) = (self.recording()?, self.harm()?);
         let (deviations, departures, beginning) = departures(harmed)?;
         let mut recording = departure::with_paper(&beginning, &deviations)?;
         if let Harm::Stuck { since } = harm {
@@ -110,16 +146,14 @@ impl Strip {
             rules: texts::papers_rules(&deviations),
             panels,
             omitted,
-            recording: Some(recording),
-            harm: None,
-            answer: None,
+            kind: Kind::WithPaper(recording),
             language: language(),
         })
     }
 
     /// Returns `true` if the panels are moments of this run. A summary is always made of the run in sight.
     pub fn is_of(&self, run: &Run) -> bool {
-        self.recording.as_ref().is_none_or(|recording| {
+        self.recording().is_none_or(|recording| {
             let cluster = run.cluster();
             !cluster.is_real()
                 && (cluster.settings(), cluster.seed()) == (&recording.settings, recording.seed)
@@ -130,7 +164,10 @@ impl Strip {
 
     /// The number of actions in the run, apart from the edits themselves.
     pub fn actions(&self) -> usize {
-        let actions = self.recording.iter().flat_map(|recording| &recording.actions);
+        let actions = self
+            .recording()
+            .into_iter()
+            .flat_map(|recording| &recording.actions);
         actions
             .filter(|stamped| !matches!(stamped.action, Action::EditRule { .. }))
             .count()
@@ -148,9 +185,7 @@ impl Strip {
                 rules: texts::rules(&deviations),
                 panels,
                 omitted,
-                recording: None,
-                harm: None,
-                answer: None,
+                kind: Kind::Summary,
                 language: language(),
             }
         })
@@ -168,7 +203,7 @@ fn harm_of(recording: &Recording, deviations: &Deviations) -> Option<(Harm, Even
 
 /// A switch reports no decisions. Its panel is that of the first fact which the replay with the switch on lacks.
 fn mark_first_difference(facts: &mut [Fact], fixed: &[Fact]) {
-    let is_same = |one: &Fact, other: &Fact| one.words == other.words;
+    let is_same = |one: &Fact, other: &Fact| one.words.meaning == other.words.meaning;
     let first = (facts.iter_mut())
         .find(|fact| !fact.kind.is_action() && !fixed.iter().any(|other| is_same(fact, other)));
     if let Some(fact) = first {

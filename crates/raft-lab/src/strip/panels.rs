@@ -3,7 +3,7 @@
 use super::facts::{Fact, Facts, Focus, Kind};
 use super::logs::{Logs, Row};
 use super::{PANELS_MAX, Panel, texts};
-use raft_sim::{Cluster, EventId, Observed, Recording, Run};
+use raft_sim::{Cluster, EventId, Observed, Recording, Run, Term};
 
 /// Returns the panels, and the number of earlier ones that are left out.
 pub(super) fn of_facts(recording: &Recording, facts: Facts, focus: &Focus) -> Option<(Vec<Panel>, usize)> {
@@ -112,6 +112,8 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
             )
         };
         let term = won.or(logs.rows.iter().max_by_key(rank).map(|row| row.term));
+        let term = term.unwrap_or(0);
+        why += &term_changes(groups, &panels, (term, &logs), focus.and_then(Focus::election));
         panels.push(Panel {
             event: cluster
                 .journal()
@@ -119,7 +121,7 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
                 .map(|record| record.id)
                 .unwrap_or_default(),
             at: cluster.journal().last().map_or(cluster.now(), |record| record.at),
-            term: term.unwrap_or(0),
+            term,
             says: texts::sentences(group),
             why: why.trim_end().to_owned(),
             frame,
@@ -128,4 +130,51 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
         });
     }
     panels
+}
+
+/// Tells the new terms that no election of the next panel explains. `told` is a term whose votes have their own sentences.
+fn term_changes(
+    groups: &[Vec<Fact>],
+    panels: &[Panel],
+    (term, logs): (u64, &Logs),
+    told: Option<Term>,
+) -> String {
+    let wins = |groups: &[Vec<Fact>]| {
+        let kinds = groups.iter().flatten().map(|fact| fact.kind);
+        Vec::from_iter(kinds.filter_map(|kind| {
+            if let Kind::Win(term) = kind {
+                Some(term.0)
+            } else {
+                None
+            }
+        }))
+    };
+    let (earlier, own) = (
+        wins(&groups[..panels.len()]),
+        wins(&groups[panels.len()..=panels.len()]),
+    );
+    let mut text = String::new();
+    if let (Some(before), Some(won)) = (earlier.iter().max(), own.first())
+        && before + 1 < *won
+        && !wins(groups)
+            .iter()
+            .any(|other| (before + 1..*won).contains(other))
+    {
+        text += &texts::had_no_winner(before + 1, won - 1);
+    }
+    let is_untold = |row: &&Row| {
+        let before = panels
+            .last()
+            .and_then(|panel| panel.logs.rows.iter().find(|old| old.node == row.node));
+        let is_new = row.term > before.map_or(term, |old| old.term);
+        is_new && !row.is_stopped && !own.contains(&row.term) && told != Some(Term(row.term))
+    };
+    let mut moved = Vec::from_iter(logs.rows.iter().filter(is_untold));
+    raft_sim::sort_few(&mut moved, |row| row.term);
+    let latest_win = earlier.iter().chain(&own).max();
+    for rows in moved.chunk_by(|a, b| a.term == b.term) {
+        let (nodes, term) = (Vec::from_iter(rows.iter().map(|row| row.node)), rows[0].term);
+        text += &texts::moved_on(&nodes, term, latest_win.is_some_and(|won| *won < term));
+    }
+    text
 }

@@ -156,9 +156,12 @@ impl Scanner<'_> {
         }
         // These are told by what they lead to.
         if !matches!(action, Action::Submit { .. } | Action::TimeOut { .. }) {
-            self.facts
-                .list
-                .extend(of_action(cluster, self.facts.last, action));
+            self.facts.list.extend(of_action(
+                cluster,
+                self.facts.last,
+                action,
+                NodeId(cluster.nodes()),
+            ));
         }
     }
 

@@ -5,10 +5,13 @@
 use super::facts::{Fact, Kind, of_action};
 use super::logs::{first_loss, views};
 use super::{PANELS_MAX, Panel, panels, texts};
-use raft_sim::{Cluster, EventId, Index, Instant, Observed, Reign, Run, Stamp};
+use crate::conditions::sets_conditions;
+use raft_sim::{Action, Cluster, EventId, Index, Instant, NodeId, Observed, Reign, Run, Stamp, Stamped};
 
-/// Of more actions in one panel, only the latest are told.
-const ACTIONS_MAX: usize = 4;
+/// Of more faults and changes of members in one panel, only the latest are told.
+const FAULTS_MAX: usize = 24;
+/// The same for new settings, of which one preset has a dozen.
+const SETTINGS_MAX: usize = 2;
 /// The most entries at the end of a log that are searched for a committed one.
 const SEARCHED_MAX: usize = 2_000;
 
@@ -52,10 +55,20 @@ fn facts(
     before: Option<&Cluster>,
 ) -> Vec<Fact> {
     let fact = |kind, words| Fact::new(EventId::default(), kind, words);
-    let actions = run.actions();
-    let actions = &actions[actions.partition_point(|action| action.stamp.at < from)..];
-    let actions = &actions[..actions.partition_point(|action| action.stamp.at <= until)];
-    let (earlier, actions) = actions.split_at(actions.len().saturating_sub(ACTIONS_MAX));
+    let all = run.actions();
+    let [first, end] = [from, Instant(until.0.saturating_add(1))]
+        .map(|at| all.partition_point(|action| action.stamp.at < at));
+    let actions = &all[first..end];
+    let count = |test: fn(&Action) -> bool| actions.iter().filter(|done| test(&done.action)).count();
+    let (writes, settings) = (count(is_write), count(sets_conditions));
+    let mut to_skip = [
+        settings.saturating_sub(SETTINGS_MAX),
+        (actions.len() - writes - settings).saturating_sub(FAULTS_MAX),
+    ];
+    let left_out = to_skip.iter().sum();
+    let added = all[..first].iter().filter(|done| done.action == Action::AddNode);
+    let mut newest = added.fold(cluster.settings().nodes, |nodes, _| nodes + 1);
+    let mut untold_writes = Some(writes).filter(|writes| *writes > 1);
     let (mut facts, mut unsaid) = (Vec::new(), reign);
     let mut tell_win = |facts: &mut Vec<Fact>, at: Instant| {
         if let Some(reign) = unsaid.take_if(|reign| reign.from <= at) {
@@ -65,15 +78,27 @@ fn facts(
             ));
         }
     };
-    for action in actions {
-        tell_win(&mut facts, action.stamp.at);
-        facts.extend(of_action(cluster, EventId::default(), &action.action));
+    for Stamped { stamp, action } in actions {
+        tell_win(&mut facts, stamp.at);
+        newest += u32::from(*action == Action::AddNode);
+        let skips = &mut to_skip[usize::from(!sets_conditions(action))];
+        if is_write(action) && writes > 1 {
+            facts.extend(
+                untold_writes
+                    .take()
+                    .map(|count| fact(Kind::Log, texts::sends_commands(count))),
+            );
+        } else if !is_write(action) && *skips > 0 {
+            *skips -= 1;
+        } else {
+            facts.extend(of_action(cluster, EventId::default(), action, NodeId(newest)));
+        }
     }
     tell_win(&mut facts, until);
     if reign.is_none() {
         facts.push(fact(Kind::Election, texts::no_leader()));
     }
-    let mut note = texts::earlier_actions(earlier.len());
+    let mut note = texts::earlier_actions(left_out);
     if let Some(reign) = reign {
         note += &texts::has_committed(reign.leader, committed_by(reign, cluster));
     }
@@ -90,6 +115,10 @@ fn facts(
         last.note = note;
     }
     facts
+}
+
+const fn is_write(action: &Action) -> bool {
+    matches!(action, Action::Submit { .. })
 }
 
 /// Returns the last committed entry of a leader's own term that is still in its log.

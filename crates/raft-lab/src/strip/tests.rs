@@ -4,10 +4,12 @@ mod claims;
 mod judge;
 
 use super::*;
+use crate::actions::client;
 use crate::i18n::set_language;
 use crate::story::rules::prepared::PREPARED_EDITS;
 use judge::false_claims;
 use raft_sim::edits::{EditSearch, Expression, RuleName};
+use raft_sim::raft::{Change, Step};
 use raft_sim::{Micros, NodeId, Observed, Settings};
 
 const FIGURE_8: &str = "copies > nodes / 2";
@@ -21,12 +23,12 @@ pub(crate) fn found(rule: RuleName, text: &str, seed: u64, budget: u64) -> Optio
 
 /// Judges the strip of a harm, and that of its replay with the paper's rules.
 fn assert_true(strip: &Strip) {
-    let recording = strip.recording.as_ref().unwrap();
+    let recording = strip.recording().unwrap();
     assert_eq!(false_claims(strip, recording, None), [""; 0], "{:?}", strip.rules);
     let paper = strip
         .with_paper()
         .unwrap_or_else(|| panic!("{:?}: no replay", strip.rules));
-    let replayed = paper.recording.as_ref().unwrap();
+    let replayed = paper.recording().unwrap();
     assert_eq!(
         false_claims(&paper, replayed, Some(recording)),
         [""; 0],
@@ -67,6 +69,10 @@ fn commit_of_an_older_term_is_told_like_figure_8() {
         leader.is_some(),
         "the fault in the same instant belongs to the next panel"
     );
+    assert!(
+        panels[0].contains("moved on to term 2, which has no leader yet"),
+        "{panels:#?}"
+    );
     assert!(panels.last().unwrap().contains("overwrites x=1"), "{panels:#?}");
     for panel in &strip.panels {
         let mut cells = panel.logs.rows.iter().flat_map(|row| &row.cells);
@@ -81,7 +87,7 @@ fn commit_of_an_older_term_is_told_like_figure_8() {
     );
 
     set_language(Language::German);
-    let german = Strip::of_harm(strip.recording.as_ref().unwrap()).unwrap();
+    let german = Strip::of_harm(strip.recording().unwrap()).unwrap();
     assert!(german.panels[framed].says.contains("committet es"));
 }
 
@@ -98,10 +104,7 @@ fn judge_notices_a_wrong_sentence_and_a_wrong_picture() {
     for change in changes {
         let mut wrong = strip.clone();
         change(wrong.panels.last_mut().unwrap());
-        assert_ne!(
-            false_claims(&wrong, strip.recording.as_ref().unwrap(), None),
-            [""; 0]
-        );
+        assert_ne!(false_claims(&wrong, strip.recording().unwrap(), None), [""; 0]);
     }
 }
 
@@ -178,7 +181,7 @@ fn strips_of_runs_with_a_switch_off_are_true() {
         let recording =
             Recording::from_json(&std::fs::read_to_string(file.unwrap().path()).unwrap()).unwrap();
         let strip = Strip::of(&played(&recording));
-        if strip.harm.is_some() {
+        if strip.harm().is_some() {
             assert_true(&strip);
             assert!(
                 strip.panels.iter().any(|panel| panel.frame.is_some()),
@@ -215,6 +218,84 @@ fn summaries_of_seeded_runs_are_true_wherever_the_visitor_is() {
             false_claims(&strip, &run.recording(), None),
             [""; 0],
             "seed {seed}"
+        );
+    }
+}
+
+#[test]
+fn summary_keeps_faults_and_members_and_sums_up_writes() {
+    let mut lab = crate::Lab::new(Settings::plain(), 7, crate::playback::clock::Speed::AUTO).unwrap();
+    let act = |lab: &mut crate::Lab, action| {
+        assert!(lab.act(action));
+        for _ in 0..3 {
+            lab.advance_to(lab.now().plus(Micros::from_millis(300)));
+            assert!(client::submit(
+                lab,
+                "add x 1",
+                crate::topology::recipient::Recipient::Leader
+            ));
+        }
+    };
+    let change = |lab: &crate::Lab, step| Action::ChangeMembers {
+        node: lab.cluster().leader().unwrap(),
+        change: Change::one(step),
+    };
+    for node in [6, 7].map(NodeId) {
+        act(&mut lab, Action::AddNode);
+        let admission = change(&lab, Step::AddVoter(node));
+        act(&mut lab, admission);
+    }
+    let leader = lab.cluster().leader().unwrap();
+    act(&mut lab, Action::Stop { node: leader });
+    let removal = change(&lab, Step::Remove(leader));
+    act(&mut lab, removal);
+    let strip = Strip::of(lab.run());
+    let (told, name) = (text(&strip).concat(), raft_sim::letter(leader));
+    for words in [
+        "F is added",
+        "G is added",
+        &format!("{name} stops"),
+        &format!("remove {name}"),
+        "sends 11 commands",
+    ] {
+        assert!(
+            told.contains(words) && !told.contains("left out"),
+            "{words}: {told}"
+        );
+    }
+    let rows = &strip.panels.last().unwrap().logs.rows;
+    let outside = Vec::from_iter(
+        rows.iter()
+            .filter(|row| !row.is_member)
+            .map(|row| (row.node, &row.labels[0][..])),
+    );
+    assert_eq!(outside, [(leader, "removed")]);
+    assert_eq!(false_claims(&strip, &lab.recording(), None), [""; 0]);
+}
+
+#[test]
+fn framed_panel_speaks_of_the_clause_that_was_changed() {
+    for (rule, old, new, words, other) in [
+        (RuleName::Accept, ">=", ">", "> currentTerm", "logs match"),
+        (RuleName::Vote, "term >=", "term >", "is not older than", "log"),
+        (
+            RuleName::Accept,
+            "term >=",
+            "entries == 0 and term >=",
+            "entries 2 == 0 is false",
+            "logs match",
+        ),
+    ] {
+        let strip = found(rule, &rule.paper_text().replacen(old, new, 1), 0, 200_000).unwrap();
+        let why = &strip
+            .panels
+            .iter()
+            .find(|panel| panel.frame.is_some())
+            .unwrap()
+            .why;
+        assert!(
+            why.contains(words) && why.contains("In your rule") && !why.contains(other),
+            "{why}"
         );
     }
 }

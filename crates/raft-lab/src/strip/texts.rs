@@ -1,6 +1,6 @@
 //! The sentences of a strip.
 
-use super::facts::Fact;
+use super::facts::{EntryVerb, Fact, Meaning};
 use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::i18n::{self, Text, language};
@@ -18,6 +18,9 @@ pub(super) const PAPER_DIFFERS: Text = Text::new("the runs part here", "hier tre
 pub(super) const SWITCH_MATTERS: Text = Text::new("the switch matters", "der Schalter zählt");
 pub(super) const STOPPED: Text = Text::new("stopped", "gestoppt");
 pub(super) const PAUSED: Text = Text::new("paused", "pausiert");
+pub(super) const LEARNER: Text = Text::new("learner", "Lernender");
+pub(super) const REMOVED: Text = Text::new("removed", "entfernt");
+pub(super) const NO_MEMBER: Text = Text::new("no member", "kein Mitglied");
 pub(super) const CUT_OFF: Text = Text::new("cut off", "getrennt");
 
 /// A clause. Those with the same subject and verb are joined: "A copies x=1 to B and C".
@@ -28,10 +31,12 @@ pub(super) struct Words {
     object: Option<String>,
     /// The name of the entry in it, which becomes "it" if the clause before has the same.
     entry: Option<String>,
+    pub(super) meaning: Meaning,
 }
 
 const fn words(subject: String, says: String) -> Words {
     Words {
+        meaning: Meaning::Other,
         subject,
         says,
         object: None,
@@ -44,6 +49,11 @@ fn of(node: NodeId, says: String) -> Words {
 }
 
 impl Words {
+    fn meaning(mut self, meaning: Meaning) -> Self {
+        self.meaning = meaning;
+        self
+    }
+
     fn about(mut self, entry: String) -> Self {
         self.entry = Some(entry);
         self
@@ -108,6 +118,7 @@ fn entry_name(entry: &EntryView) -> String {
 }
 
 pub(super) fn stands(node: NodeId, term: Term) -> Words {
+    let meaning = Meaning::Stands(node, term);
     of(
         node,
         say!(
@@ -115,9 +126,15 @@ pub(super) fn stands(node: NodeId, term: Term) -> Words {
             "bittet in Term {term} um Stimmen"
         ),
     )
+    .meaning(meaning)
 }
 
 pub(super) fn votes(voter: NodeId, candidate: NodeId, is_second: bool) -> Words {
+    let meaning = Meaning::Votes {
+        voter,
+        candidate,
+        is_second,
+    };
     let says = match is_second {
         true => say!(
             "gives a second vote in this term to ",
@@ -125,11 +142,14 @@ pub(super) fn votes(voter: NodeId, candidate: NodeId, is_second: bool) -> Words 
         ),
         false => say!("votes for ", "stimmt für "),
     };
-    of(voter, says).with(name(candidate))
+    of(voter, says).with(name(candidate)).meaning(meaning)
 }
 
 pub(super) fn refuses(voter: NodeId, candidate: NodeId) -> Words {
-    of(voter, say!("does not vote for ", "stimmt nicht für ")).with(name(candidate))
+    let meaning = Meaning::Refuses { voter, candidate };
+    of(voter, say!("does not vote for ", "stimmt nicht für "))
+        .with(name(candidate))
+        .meaning(meaning)
 }
 
 pub(super) fn refuses_by_paper(voter: NodeId, candidate: NodeId) -> String {
@@ -142,6 +162,7 @@ pub(super) fn refuses_by_paper(voter: NodeId, candidate: NodeId) -> String {
 
 /// `voters` are the others whose votes it has counted, if they are known.
 pub(super) fn wins(leader: NodeId, term: Term, voters: Option<&[NodeId]>) -> Words {
+    let meaning = Meaning::Wins(leader, term, voters.unwrap_or_default().to_vec());
     let list = and(language(), &names(voters.unwrap_or_default()));
     let says = match voters {
         None => say!("wins term {term}", "gewinnt Term {term}"),
@@ -155,7 +176,7 @@ pub(super) fn wins(leader: NodeId, term: Term, voters: Option<&[NodeId]>) -> Wor
             "gewinnt Term {term} mit den Stimmen von {list}"
         ),
     };
-    of(leader, says)
+    of(leader, says).meaning(meaning)
 }
 
 pub(super) fn wins_with_count(leader: NodeId, term: Term, voters: &[NodeId], nodes: u32) -> Words {
@@ -172,39 +193,51 @@ pub(super) fn no_leader() -> Words {
 }
 
 pub(super) fn gets(leader: NodeId, entry: &EntryView) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Gets, [leader, leader], entry);
     of(leader, say!("gets ", "erhält "))
         .with(entry_name(entry))
         .about(entry_name(entry))
+        .meaning(meaning)
 }
 
 pub(super) fn copies(leader: NodeId, entry: &EntryView, follower: NodeId) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Copies, [leader, follower], entry);
     let entry = entry_name(entry);
     of(leader, say!("copies {entry} to ", "kopiert {entry} zu "))
         .with(name(follower))
         .about(entry)
+        .meaning(meaning)
 }
 
 /// The sender of an append need not have its entries any more.
 pub(super) fn brings(sender: NodeId, entry: &EntryView, follower: NodeId) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Brings, [sender, follower], entry);
     let (sender, entry) = (name(sender), entry_name(entry));
     let append = say!(
         "an earlier append from {sender}",
         "eine frühere Append-Nachricht von {sender}"
     );
-    words(append, say!("brings {entry} to ", "bringt {entry} zu ")).with(name(follower))
+    words(append, say!("brings {entry} to ", "bringt {entry} zu "))
+        .with(name(follower))
+        .meaning(meaning)
 }
 
 pub(super) fn overwrites(leader: NodeId, entry: &EntryView, node: NodeId) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Overwrites, [leader, node], entry);
     let entry = entry_name(entry);
     of(
         leader,
         say!("overwrites {entry} on ", "überschreibt {entry} auf "),
     )
     .with(name(node))
+    .meaning(meaning)
 }
 
 pub(super) fn loses(node: NodeId, entry: &EntryView) -> Words {
-    of(node, say!("loses ", "verliert ")).with(entry_name(entry))
+    let meaning = Meaning::of_entry(EntryVerb::Loses, [node, node], entry);
+    of(node, say!("loses ", "verliert "))
+        .with(entry_name(entry))
+        .meaning(meaning)
 }
 
 pub(super) fn was_unsaved(node: NodeId) -> String {
@@ -224,19 +257,24 @@ pub(super) fn counts_lost_copies(leader: NodeId, count: u32) -> String {
 }
 
 pub(super) fn commits(leader: NodeId, entry: &EntryView) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Commits, [leader, leader], entry);
     of(leader, say!("commits ", "committet "))
         .with(entry_name(entry))
         .about(entry_name(entry))
+        .meaning(meaning)
 }
 
 pub(super) fn commits_up_to(leader: NodeId, index: Index) -> Words {
+    let meaning = Meaning::CommitsUpTo(leader, index);
     of(
         leader,
         say!("commits up to entry {index}", "committet bis Eintrag {index}"),
     )
+    .meaning(meaning)
 }
 
 pub(super) fn applies(node: NodeId, entry: &EntryView) -> Words {
+    let meaning = Meaning::of_entry(EntryVerb::Applies, [node, node], entry);
     let (index, entry) = (entry.id.index, entry_name(entry));
     of(
         node,
@@ -246,10 +284,12 @@ pub(super) fn applies(node: NodeId, entry: &EntryView) -> Words {
         ),
     )
     .about(entry)
+    .meaning(meaning)
 }
 
 pub(super) fn confirms(node: NodeId) -> Words {
-    of(node, say!("confirms it to the client", "bestätigt es dem Client"))
+    let meaning = Meaning::Confirms(node);
+    of(node, say!("confirms it to the client", "bestätigt es dem Client")).meaning(meaning)
 }
 
 pub(super) fn decides(node: NodeId, decision: &Decision) -> Words {
@@ -272,14 +312,16 @@ fn message(packet: &Packet) -> Option<String> {
 }
 
 pub(super) fn arrives_late(packet: &Packet) -> Words {
+    let meaning = Meaning::ArrivesLate(packet.name.from, packet.name.to, packet.kind);
     words(
         message(packet).unwrap_or_default(),
         say!("arrives late", "kommt verspätet an"),
     )
+    .meaning(meaning)
 }
 
 /// A message is named by its kind if the journal still has it.
-pub(super) fn acted(cluster: &Cluster, action: &Action) -> Words {
+pub(super) fn acted(cluster: &Cluster, action: &Action, newest: NodeId) -> Words {
     let usual = story::acted(action, language());
     let message = |name| {
         cluster
@@ -297,6 +339,7 @@ pub(super) fn acted(cluster: &Cluster, action: &Action) -> Words {
             _ => words(usual.subject, usual.says),
         },
         Action::MendAll => words(say!("the network", "das Netz"), say!("heals", "heilt")),
+        Action::AddNode => of(newest, say!("is added", "kommt hinzu")),
         Action::Stop { node } => of(*node, say!("stops", "stoppt")),
         Action::KeepWriting { .. } | Action::StartWriting { .. } => words(
             say!("the client", "der Client"),
@@ -330,6 +373,7 @@ pub(super) fn compare_logs(nodes: [NodeId; 2], ends: [LogId; 2]) -> String {
 
 /// The values on which a rule has decided, and what the paper's rule makes of them. `cluster` is right after it.
 pub(super) fn reason(cluster: &Cluster, node: NodeId, decision: &Decision) -> String {
+    let clause = story::disputed_clause(decision);
     let number = |name| decision.inputs.get(name).number().unwrap_or_default();
     let id = |term, index| LogId::new(Term(number(term)), Index(number(index)));
     let term_at = |index| cluster.entry(node, Index(index)).map(|entry| entry.id.term.0);
@@ -344,11 +388,15 @@ pub(super) fn reason(cluster: &Cluster, node: NodeId, decision: &Decision) -> St
         id(Name::MyLastLogTerm, Name::MyLastLogIndex),
     ];
     let (previous, n) = (number(Name::PrevLogIndex), number(Name::N));
-    let values = match (decision.rule, term_at(previous), term_at(n)) {
-        (RuleName::NewTerm, ..) => {
-            let kind = match decision.inputs.get(Name::Message) {
-                Value::Rpc(Rpc::AppendEntries) => Text::new("an append", "eine Append-Nachricht"),
-                Value::Rpc(Rpc::Reply) => Text::new("a reply", "eine Antwort"),
+    let mut values = match (decision.rule, term_at(previous), term_at(n)) {
+        (rule @ (RuleName::NewTerm | RuleName::Vote | RuleName::Accept), ..)
+            if rule == RuleName::NewTerm || clause == Some(0) =>
+        {
+            let kind = match (rule, decision.inputs.get(Name::Message)) {
+                (RuleName::Accept, _) | (_, Value::Rpc(Rpc::AppendEntries)) => {
+                    Text::new("an append", "eine Append-Nachricht")
+                }
+                (_, Value::Rpc(Rpc::Reply)) => Text::new("a reply", "eine Antwort"),
                 _ => Text::new("a request for a vote", "eine Bitte um eine Stimme"),
             };
             say!(
@@ -356,7 +404,7 @@ pub(super) fn reason(cluster: &Cluster, node: NodeId, decision: &Decision) -> St
                 "{me} war in Term {own} und erhielt von {from} {kind} aus Term {term}. "
             )
         }
-        (RuleName::Vote, ..) if logs[0] != logs[1] => compare_logs([sender, node], logs),
+        (RuleName::Vote, ..) if clause == Some(2) && logs[0] != logs[1] => compare_logs([sender, node], logs),
         (RuleName::Accept, Some(ours), _) if ours != number(Name::PrevLogTerm) => {
             let theirs = number(Name::PrevLogTerm);
             say!(
@@ -397,6 +445,13 @@ pub(super) fn reason(cluster: &Cluster, node: NodeId, decision: &Decision) -> St
         }
         _ => String::new(),
     };
+    // The words above are about the paper's clauses. Where the visitor's rule says no, the reason is in one of theirs.
+    let needs_quote = values.is_empty() && decision.rule != RuleName::Win || decision.by_paper.is_true();
+    if let Some(quote) = story::own_clause(language(), decision)
+        .filter(|_| needs_quote && decision.result != decision.by_paper)
+    {
+        values += &say!("In your rule, {quote}. ", "In deiner Regel gilt: {quote}. ");
+    }
     values + &sentence(&story::paper_says(language(), decision))
 }
 
@@ -411,8 +466,8 @@ pub(super) fn decide_alike(others: &[NodeId], is_one_of_several: bool) -> String
     }
     if is_one_of_several {
         text += &say!(
-            "Correcting only this one decision does not prevent the harm. ",
-            "Nur diese eine Entscheidung zu korrigieren, verhindert den Schaden nicht. "
+            "Even with the paper’s rule at this moment, yours would do harm at a later one. ",
+            "Selbst mit der Regel des Papers in diesem Moment würde deine in einem späteren schaden. "
         );
     }
     text
@@ -550,6 +605,44 @@ pub(super) fn summary_title(violation: Option<&Violation>) -> String {
             "Dieser Lauf verletzt {invariant}."
         ),
         None => say!("This run, leader by leader", "Dieser Lauf, Leader für Leader"),
+    }
+}
+
+pub(super) fn sends_commands(count: usize) -> Words {
+    words(
+        say!("the client", "der Client"),
+        say!("sends {count} commands", "sendet {count} Befehle"),
+    )
+}
+
+pub(super) fn had_no_winner(first: u64, last: u64) -> String {
+    match first == last {
+        true => say!("Term {last} had no winner. ", "Term {last} hatte keinen Sieger. "),
+        false => say!(
+            "Terms {first} to {last} had no winner. ",
+            "Die Terms {first} bis {last} hatten keinen Sieger. "
+        ),
+    }
+}
+
+pub(super) fn moved_on(nodes: &[NodeId], term: u64, has_no_leader: bool) -> String {
+    let who = and(language(), &names(nodes));
+    let text = match nodes {
+        [_] => say!(
+            "{who} has moved on to term {term}",
+            "{who} ist in Term {term} gewechselt"
+        ),
+        _ => say!(
+            "{who} have moved on to term {term}",
+            "{who} sind in Term {term} gewechselt"
+        ),
+    };
+    match has_no_leader {
+        true => say!(
+            "{text}, which has no leader yet. ",
+            "{text}, der noch keinen Leader hat. "
+        ),
+        false => text + ". ",
     }
 }
 

@@ -109,7 +109,7 @@ impl Runs {
     /// Brings the run of a strip into sight, paused.
     pub fn open_strip(&mut self, strip: &Strip, lab: &mut Lab) {
         let open = |lab: &mut Lab| lab.change(|parts, _| Rewritten::open(parts, strip));
-        if strip.answer.is_some() {
+        if strip.answer().is_some() {
             lab.change_logs(|logs, parts| logs.watch(parts, Watched::History));
             lab.play(false);
         } else if strip.is_of(lab.run()) {

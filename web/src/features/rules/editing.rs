@@ -83,13 +83,21 @@ impl RulesPanel {
             <p class="rule-event">{ texts::decides(rule).now() }</p>
             <textarea class="field" data-field="rule-text" value={text.clone()} {oninput} {onkeydown} spellcheck="false" autocapitalize="off" autocorrect="off"
                       enterkeyhint="go" aria-label={raft_sim::story::rule_title(language(), rule)} aria-invalid={mistake.is_some().then_some("true")} aria-describedby="rule-mistake rule-names" />
-            <p id="rule-mistake" class="rule-mistake" role="status">{ mistake }</p>
-            if let Some(read) = read {
+            <p id="rule-mistake" class="rule-mistake" role="status">
+                { mistake }
+                if let Some(refusing) = &draft.refusing { { texts::IS_IT_A_REFUSAL.now() }<code>{ refusing }</code> }
+            </p>
+            if let Some(read) = read.filter(|_| draft.refusing.is_none()) {
                 { read_as(read.text()) }
                 if rule != RuleName::Follow { <p class="quiet">{ texts::WHOLE_CONDITION.now() }</p> }
             }
             <div class="rule-buttons">
-                { self.button("rule-try", "strong", texts::TRY, Box::new(move || Msg::Try(rule, text.clone()))) }
+                if let Some(refusing) = draft.refusing.clone() {
+                    { self.button("rule-refuses", "strong", texts::SAYS_NO, Box::new(move || Msg::Try(rule, refusing.clone()))) }
+                    { self.button("rule-try", "", texts::SAYS_YES, Box::new(move || Msg::Try(rule, text.clone()))) }
+                } else {
+                    { self.button("rule-try", "strong", texts::TRY, Box::new(move || Msg::Try(rule, text.clone()))) }
+                }
                 { self.button("rule-cancel", "", i18n::CANCEL, Box::new(|| Msg::CancelTyping)) }
             </div>
             <p id="rule-names" class="quiet">{ texts::vocabulary(&names(rule)) }{ runs_second.then(|| texts::AFTER_NEW_TERM.now()) }</p>
@@ -137,7 +145,7 @@ impl RulesPanel {
         let kind = if is_unsafe(strip) { "unsafe" } else { "stuck" };
         html! { <>
             <p data-verdict={kind} data-actions={strip.actions().to_string()}>
-                <b class="fault"><span class="sign">{ Icon::Cross.html() }</span>{ strip.harm.as_ref().map(|harm| verdict(language(), harm)) }{ "." }</b>{ " " }
+                <b class="fault"><span class="sign">{ Icon::Cross.html() }</span>{ strip.harm().map(|harm| verdict(language(), harm)) }{ "." }</b>{ " " }
                 <span class="quiet">{ self.remark(page.lab, strip) }</span>
             </p>
             { self.button("rule-strip", "strong", texts::SHOW_WHY, Box::new(|| Msg::ShowStrip)) }

@@ -59,6 +59,8 @@ pub(super) struct Draft {
     pub(super) text: String,
     /// The mistake in the text, once the user has tried it.
     pub(super) error: Option<ParseError>,
+    /// If the tried text reads like the condition for a refusal, the rule that would refuse there.
+    pub(super) refusing: Option<String>,
 }
 
 impl Draft {
@@ -69,6 +71,7 @@ impl Draft {
             rule: RuleName::named(rule)?,
             text: text.to_owned(),
             error: None,
+            refusing: None,
         })
     }
 
@@ -163,6 +166,7 @@ impl RulesPanel {
                     rule,
                     text,
                     error: None,
+                    refusing: None,
                 });
                 self.keep_open(rule, "textarea");
             }
@@ -172,7 +176,7 @@ impl RulesPanel {
                         .error
                         .as_ref()
                         .and_then(|_| Expression::from_typed(draft.rule, text.trim_end()).err());
-                    draft.text = text;
+                    (draft.text, draft.refusing) = (text, None);
                 }
             }
             Msg::CancelTyping => (self.draft, self.next_focus) = (None, Some("[data-command=rule-edit]")),
@@ -239,6 +243,14 @@ impl RulesPanel {
     fn try_text(&mut self, rule: RuleName, text: String, lab: &mut Lab) -> Reply {
         match Expression::from_typed(rule, text.trim_end()) {
             Ok(edit) => {
+                // The second time, the user has answered that it is meant as it stands.
+                if let Some(draft) = self.draft.as_mut().filter(|draft| draft.refusing.is_none())
+                    && let Some(refusing) = edit.as_refusal()
+                {
+                    (draft.error, draft.refusing) = (None, Some(refusing));
+                    self.keep_open(rule, "[data-command=rule-refuses]");
+                    return Reply::RENDER;
+                }
                 let is_unchanged = self.draft.is_some() && edit.is_same_as(&Expression::of_paper(rule));
                 rewrite(lab, &edit);
                 if is_unchanged {
@@ -255,6 +267,7 @@ impl RulesPanel {
                     rule,
                     text,
                     error: Some(error),
+                    refusing: None,
                 });
                 self.keep_open(rule, "textarea");
                 Reply::RENDER
@@ -293,15 +306,14 @@ impl RulesPanel {
     pub(super) fn remark(&self, lab: &Lab, strip: &Strip) -> String {
         let bet = self.current_trial(lab).and_then(Trial::bet_result);
         let size = strip
-            .recording
-            .as_ref()
+            .recording()
             .map(|run| texts::size(&run.settings, strip.actions()));
         let together = if strip.rules.len() > 1 {
             texts::ALL_EDITS.now()
         } else {
             ""
         };
-        // Code often has the condition for a refusal, or only a part of the rule.
+        // Code often has only a part of the rule.
         let is_pasted = self.typed.as_ref().is_some_and(|(typed, _)| {
             typed.rule() != RuleName::Follow && lab.cluster().edits().any(|edit| edit.is_same_as(typed))
         });
@@ -316,7 +328,7 @@ impl RulesPanel {
     /// Returns the remark for the page of a strip, if that is the verdict about the cluster's rules.
     pub fn remark_for(&self, lab: &Lab, strip: &Strip) -> Option<String> {
         self.strip(lab)
-            .filter(|own| own.recording == strip.recording)
+            .filter(|own| own.recording() == strip.recording())
             .map(|strip| self.remark(lab, strip))
     }
 
@@ -325,11 +337,11 @@ impl RulesPanel {
         let is_shown = layout.shows(Panel::Rules)
             && lab.cluster().edits().any(|edit| Some(edit.rule()) == self.open)
             && self.current_trial(lab).is_none_or(|trial| trial.bet.is_some());
-        self.strip(lab).filter(|_| is_shown)?.recording.as_ref()
+        self.strip(lab).filter(|_| is_shown)?.recording()
     }
 
     fn show_strip(&self, lab: &Lab) -> Reply {
-        let run = self.strip(lab).and_then(|strip| strip.recording.clone());
+        let run = self.strip(lab).and_then(|strip| strip.recording().cloned());
         run.map_or(Reply::RENDER, |run| {
             Request::ShowPage(FullPage::Strip(StripOf::Harm(Rc::new(run)))).into()
         })

@@ -40,9 +40,15 @@ pub(super) const SEARCHING_ON: Text = Text::new("The search goes on …", "Die S
 pub(super) const SHOW_WHY: Text = Text::new("Show why", "Zeigen, warum");
 pub(super) const READ_AS: Text = Text::new("Read as: ", "Gelesen als: ");
 pub(super) const WHOLE_CONDITION: Text = Text::new(
-    " Your text counts as the whole condition for “yes”. If your code refuses there, put not ( ) around it.",
-    " Dein Text gilt als die ganze Bedingung für „Ja“. Lehnt dein Code dort ab, setze not ( ) darum.",
+    " Your text counts as the whole condition for “yes”.",
+    " Dein Text gilt als die ganze Bedingung für „Ja“.",
 );
+pub(super) const IS_IT_A_REFUSAL: Text = Text::new(
+    "This is true almost only where the paper’s rule says no. If your code says no there, the rule is: ",
+    "Das ist fast nur dort wahr, wo die Regel des Papers Nein sagt. Sagt dein Code dort Nein, lautet die Regel: ",
+);
+pub(super) const SAYS_NO: Text = Text::new("My code says no there", "Mein Code sagt dort Nein");
+pub(super) const SAYS_YES: Text = Text::new("It says yes there", "Er sagt dort Ja");
 pub(super) const AFTER_NEW_TERM: Text = Text::new(
     " “Move to a new term” runs first, so currentTerm may already be the message’s term.",
     " „Den Term wechseln“ kommt zuerst, currentTerm kann also schon der Term der Nachricht sein.",

@@ -102,11 +102,7 @@ impl Trial {
     /// Returns the bet, the verdict and the edits as text.
     pub(super) fn to_saved(&self) -> String {
         let verdict = match &self.outcome {
-            Outcome::Harmful(strip) => strip
-                .recording
-                .as_ref()
-                .map(Recording::to_letters)
-                .unwrap_or_default(),
+            Outcome::Harmful(strip) => strip.recording().map(Recording::to_letters).unwrap_or_default(),
             Outcome::NoFailure { runs } => runs.to_string(),
             Outcome::Searching { .. } | Outcome::Failed(_) => String::new(),
         };
@@ -241,7 +237,7 @@ impl Trial {
     /// Writes the strip again, after a change of language.
     pub(super) fn discard_texts(&mut self) {
         if let Outcome::Harmful(strip) = &mut self.outcome
-            && let Some(new) = strip.recording.as_ref().and_then(Strip::of_harm)
+            && let Some(new) = strip.recording().and_then(Strip::of_harm)
         {
             *strip = Rc::new(new);
         }
@@ -253,7 +249,7 @@ impl Trial {
             (_, Outcome::Searching { .. } | Outcome::Failed(_)) => return None,
             (Bet::Works, Outcome::NoFailure { .. }) => texts::BET_HOLDS,
             (Bet::GetsStuck, _) if self.was_stuck => texts::BET_WON,
-            (Bet::LosesData, Outcome::Harmful(strip)) if is_unsafe(strip) => match strip.harm {
+            (Bet::LosesData, Outcome::Harmful(strip)) if is_unsafe(strip) => match strip.harm() {
                 Some(Harm::LostWrite { .. }) => texts::BET_WON,
                 _ => texts::BET_COUNTS,
             },
@@ -271,5 +267,5 @@ fn text_of(edits: &[Expression]) -> String {
 }
 
 pub(super) fn is_unsafe(strip: &Strip) -> bool {
-    strip.harm.as_ref().is_some_and(Harm::is_unsafe)
+    strip.harm().is_some_and(Harm::is_unsafe)
 }

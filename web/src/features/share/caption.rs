@@ -1,9 +1,6 @@
-//! The text under an exported picture of the stage: an event, its reason, and the run and time of the
-//! picture.
-//!
-//! SVG text does not wrap, and all frames of a clip must have the same size. This module therefore breaks the
-//! text into lines, based on the number of characters.
+//! Lays out the text of a saved picture. SVG text does not wrap by itself.
 
+use crate::browser::fonts::Face;
 use crate::ui::geometry::{Rect, Size};
 
 /// On a stage that is narrower than this number of pixels, texts get more lines and a smaller font.
@@ -12,17 +9,31 @@ const NARROW_BELOW_WIDTH: f64 = 640.0;
 const TOP_MARGIN: f64 = 16.0;
 /// The space between the text and the edge of the picture, in pixels.
 const MARGIN: f64 = 16.0;
-/// An upper estimate of the average width of a character, relative to the font size.
-const CHAR_WIDTH: f64 = 0.56;
 /// The height of a line, relative to the font size.
 const LINE_HEIGHT: f64 = 1.35;
+/// The share of a line that its text may take. The program that shows the picture may have a wider font.
+const FILLED_MAX: f64 = 0.96;
+
+/// Returns the width of a text at font size 1.
+pub type Measure = fn(&str, Face) -> f64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineKind {
+    Title,
     What,
     Why,
-    /// The run and its current time.
-    When,
+    /// The run and its current time, or a rule.
+    Code,
+}
+
+impl LineKind {
+    pub const fn face(self) -> Face {
+        match self {
+            Self::Title => Face::Bold,
+            Self::What | Self::Why => Face::Regular,
+            Self::Code => Face::Mono,
+        }
+    }
 }
 
 /// A centred line of text under the picture.
@@ -47,32 +58,41 @@ pub struct Caption {
 
 impl Caption {
     /// Lays out the texts below a stage. `drawn` is the part that contains the network and the log board.
-    pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3]) -> Self {
+    pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3], measure: Measure) -> Self {
         let narrow = stage.width < NARROW_BELOW_WIDTH;
-        let (big, small, max_lines) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };
+        let (big, small, rows) = if narrow {
+            (16.0, 12.0, 2.0)
+        } else {
+            (19.0, 13.0, 1.0)
+        };
         let parts = [
-            (LineKind::What, what, big, max_lines),
-            (LineKind::Why, why, small, max_lines),
-            (LineKind::When, when, 12.0, 1),
+            (LineKind::What, what, big, rows),
+            (LineKind::Why, why, small, rows),
+            (LineKind::Code, when, 12.0, 1.0),
         ];
-        let top = (drawn.top - TOP_MARGIN).max(0.0);
+        let top = drawn.top - TOP_MARGIN;
         let mut y = drawn.bottom.max(top) + MARGIN / 2.0;
         let mut lines = Vec::new();
-        for (kind, text, size, max_lines) in parts {
-            let wrapped = wrap(text, chars_per_line(stage.width - 2.0 * MARGIN, size), max_lines);
-            // Reserve space for missing lines, so that all pictures have the same size.
-            for line in 0..max_lines {
-                y += size * LINE_HEIGHT;
-                if let Some(text) = wrapped.get(line) {
-                    lines.push(Line {
-                        kind,
-                        text: text.clone(),
-                        y,
-                        size,
-                    });
+        for (kind, text, mut size, rows) in parts {
+            // All frames of a clip have the same size, so a long text gets a smaller font instead of more room.
+            let bottom = y + size * LINE_HEIGHT * rows;
+            loop {
+                let room = (stage.width - 2.0 * MARGIN) / size;
+                let texts = break_lines(text, room, &|text| measure(text, kind.face()));
+                let baselines = (1..).map(|number| y + f64::from(number) * size * LINE_HEIGHT);
+                let laid = Vec::from_iter(texts.into_iter().zip(baselines).map(|(text, y)| Line {
+                    kind,
+                    text,
+                    y,
+                    size,
+                }));
+                if size < 1.0 || laid.last().is_none_or(|last| last.y <= bottom) {
+                    lines.extend(laid);
+                    break;
                 }
+                size *= 0.92;
             }
-            y += 3.0;
+            y = bottom + 3.0;
         }
         Self {
             view: Rect::new(0.0, top, stage.width, y + MARGIN),
@@ -81,50 +101,24 @@ impl Caption {
     }
 }
 
-/// The number of characters that fit into a line.
-fn chars_per_line(width: f64, size: f64) -> usize {
-    #[allow(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "some hundreds"
-    )]
-    let chars = (width / (size * CHAR_WIDTH)).max(1.0) as usize;
-    chars
-}
-
-/// Breaks a text into at most `max_lines` lines of similar length. Text that does not fit ends in an ellipsis.
-fn wrap(text: &str, chars: usize, max_lines: usize) -> Vec<String> {
-    let mut lines = break_lines(text, chars);
-    if lines.len() <= max_lines {
-        // Use the shortest line length that needs no additional line, to avoid a single word on the last
-        // line.
-        let even = (1..chars).map(|narrower| break_lines(text, narrower));
-        let mut even = even.filter(|narrower| narrower.len() == lines.len());
-        lines = even.next().unwrap_or(lines);
-    }
-    let cut = lines.len() > max_lines;
-    lines.truncate(max_lines);
-    if let Some(last) = lines.last_mut()
-        && (cut || last.chars().count() > chars)
-    {
-        let start: String = last.chars().take(chars.saturating_sub(1)).collect();
-        start.trim_end().clone_into(last);
-        last.push('\u{2026}');
-    }
-    lines
-}
-
-/// Breaks a text between words into lines of at most `chars` characters.
-pub fn break_lines(text: &str, chars: usize) -> Vec<String> {
+/// Breaks a text into lines of at most this width: between words, or within one that is too long for a line.
+pub fn break_lines(text: &str, width: f64, measure: &dyn Fn(&str) -> f64) -> Vec<String> {
+    let fits = |line: &str| measure(line) <= width * FILLED_MAX;
     let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        let length = word.chars().count();
+    for word in text.split_ascii_whitespace() {
         match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + length <= chars => {
-                line.push(' ');
-                line.push_str(word);
+            Some(line) if fits(&format!("{line} {word}")) => *line = format!("{line} {word}"),
+            _ if fits(word) => lines.push(word.to_owned()),
+            _ => {
+                let mut line = String::new();
+                for char in word.chars() {
+                    if !line.is_empty() && !fits(&format!("{line}{char}")) {
+                        lines.push(std::mem::take(&mut line));
+                    }
+                    line.push(char);
+                }
+                lines.push(line);
             }
-            _ => lines.push(word.to_owned()),
         }
     }
     lines
@@ -134,66 +128,44 @@ pub fn break_lines(text: &str, chars: usize) -> Vec<String> {
 mod tests {
     use super::*;
 
-    const WIDE: Size = Size {
-        width: 877.0,
-        height: 564.0,
-    };
     const DRAWN_AREA: Rect = Rect::new(0.0, 58.0, 877.0, 442.0);
 
+    fn measure(text: &str, _: Face) -> f64 {
+        text.chars()
+            .map(|char| if char.is_ascii() { 0.5 } else { 1.0 })
+            .sum()
+    }
+
     #[test]
-    fn lines_of_text_below_an_exported_stage_do_not_overlap() {
-        let caption = Caption::of(WIDE, DRAWN_AREA, ["B leads.", "It was first", "seed 2a"]);
-        let lines: Vec<_> = caption
-            .lines
-            .iter()
-            .map(|line| (line.kind, line.text.as_str()))
-            .collect();
-        assert_eq!(
-            lines,
-            [
-                (LineKind::What, "B leads."),
-                (LineKind::Why, "It was first"),
-                (LineKind::When, "seed 2a")
-            ]
-        );
-        let ordered = caption
-            .lines
-            .is_sorted_by(|a, b| a.y + a.size * 0.2 < b.y - b.size);
-        assert!(ordered, "no line lies on another: {caption:?}");
-        for line in &caption.lines {
-            assert!(
-                line.y - line.size >= DRAWN_AREA.bottom,
-                "it lies on the stage: {line:?}"
-            );
-            assert!(line.y < caption.view.bottom, "{line:?}");
+    fn text_of_any_length_is_whole_and_inside_a_picture_of_one_size() {
+        for width in [390.0, 877.0] {
+            let stage = Size { width, height: 564.0 };
+            let short = Caption::of(stage, DRAWN_AREA, ["B leads.", "", "seed 2a"], measure);
+            for text in ["word ".repeat(3), "word ".repeat(60), "服务器".repeat(30)] {
+                let Caption { view, lines } = Caption::of(stage, DRAWN_AREA, [text.as_str(); 3], measure);
+                assert_eq!(view, short.view);
+                let written = String::from_iter(lines.iter().map(|line| line.text.replace(' ', "")));
+                assert_eq!(written, text.replace(' ', "").repeat(3));
+                assert!(
+                    lines.is_sorted_by(|a, b| a.y + a.size * 0.2 < b.y - b.size),
+                    "{lines:?}"
+                );
+                for line in lines {
+                    assert!(
+                        line.y - line.size >= DRAWN_AREA.bottom && line.y < view.bottom,
+                        "{line:?}"
+                    );
+                    assert!(measure(&line.text, Face::Regular) * line.size <= width - 2.0 * MARGIN);
+                }
+            }
         }
     }
 
     #[test]
-    fn exported_picture_size_does_not_depend_on_its_text() {
-        for size in [
-            WIDE,
-            Size {
-                width: 390.0,
-                height: 500.0,
-            },
-        ] {
-            let long = "word ".repeat(60);
-            let one = Caption::of(size, DRAWN_AREA, ["B leads.", "", "1"]);
-            let other = Caption::of(size, DRAWN_AREA, [long.as_str(); 3]);
-            assert_eq!(one.view, other.view);
-            assert!(other.lines.iter().all(|line| {
-                line.text.chars().count() <= chars_per_line(size.width - 2.0 * MARGIN, line.size)
-            }));
-        }
-    }
-
-    #[test]
-    fn text_wraps_between_words_and_ends_in_ellipsis_if_too_long() {
-        assert_eq!(wrap("one two three", 8, 2), ["one two", "three"]);
-        assert_eq!(wrap("one two three four", 14, 2), ["one two", "three four"]);
-        assert_eq!(wrap("one two three", 8, 1), ["one two\u{2026}"]);
-        assert_eq!(wrap("unbreakable", 5, 2), ["unbr\u{2026}"]);
-        assert_eq!(wrap("", 5, 2), Vec::<String>::new());
+    fn text_breaks_between_words_if_it_can() {
+        let lines = break_lines("one two three unbreakable", 4.0, &|text| {
+            measure(text, Face::Regular)
+        });
+        assert_eq!(lines, ["one two", "three", "unbreak", "able"]);
     }
 }

@@ -4,7 +4,7 @@
 //! The browser records in real time, so the recorder is paused while nothing moves.
 
 use crate::browser::listen::Listener;
-use crate::browser::window;
+use crate::browser::{canvas, window};
 use crate::features::share::picture;
 use js_sys::Reflect;
 use std::cell::Cell;
@@ -44,8 +44,8 @@ pub struct Clip {
 /// Returns `true` if this browser can record a canvas as WebM.
 pub fn is_possible() -> bool {
     let has = |target: &JsValue, name: &str| Reflect::has(target, &name.into()).unwrap_or(false);
-    let canvas = || picture::canvas((1, 1)).is_some_and(|(canvas, _)| has(&canvas, "captureStream"));
-    has(&window(), "MediaRecorder") && MediaRecorder::is_type_supported(MIME_TYPE) && canvas()
+    let can_capture = || canvas((1, 1)).is_some_and(|(canvas, _)| has(&canvas, "captureStream"));
+    has(&window(), "MediaRecorder") && MediaRecorder::is_type_supported(MIME_TYPE) && can_capture()
 }
 
 impl Clip {
@@ -56,7 +56,7 @@ impl Clip {
             return None;
         }
         // Video encoders need even widths and heights.
-        let (canvas, context) = picture::canvas((width & !1, height & !1))?;
+        let (canvas, context) = canvas((width & !1, height & !1))?;
         let stream = canvas.capture_stream_with_frame_request_rate(FRAME_RATE).ok()?;
         let options = MediaRecorderOptions::new();
         options.set_mime_type(MIME_TYPE);

@@ -1,6 +1,6 @@
 //! Exports of a run: a link, a file, embed code, a Rust test, and pictures and clips of the stage.
 
-use crate::browser::{address, files, set_timeout};
+use crate::browser::{address, element, files, fonts, set_timeout};
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -14,6 +14,7 @@ use crate::features::share::texts;
 use crate::i18n;
 use crate::stage::Stage;
 use crate::stage::scene::{Motion, Scene};
+use crate::ui::widgets::select_all;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::seconds;
@@ -22,7 +23,8 @@ use raft_lab::visit::Visit;
 use raft_lab::visit::share::Subject;
 use raft_sim::Saved;
 use raft_sim::goal::Goal;
-use web_sys::Blob;
+use wasm_bindgen::JsCast;
+use web_sys::{Blob, Element};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -256,14 +258,11 @@ pub fn clip_view(page: &Page, seconds: u64) -> Html {
 
 /// Returns the stage as an SVG picture, with the text under it.
 fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)> {
-    let caption = lab.caption();
-    let (says, why) =
-        (lab.invitations().ending).map_or((caption.says, caption.why), |ending| (ending.did, ending.cost));
     let scene = Scene::of(lab, motion);
     let term = scene.nodes.iter().map(|node| node.term).max().unwrap_or(0);
     let sentences = [
-        says,
-        why,
+        shown_text(".caption-says, .course-caption").unwrap_or_default(),
+        shown_text(".caption-why, [data-facts]").unwrap_or_default(),
         texts::moment(lab.cluster().seed(), &seconds(lab.now()), term),
     ];
     let layout = stage.layout();
@@ -271,8 +270,21 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
         layout.size,
         layout.areas.network.and(layout.areas.board),
         sentences.each_ref().map(String::as_str),
+        fonts::width,
     );
     Some((picture::svg(stage.element(), &caption)?, caption))
+}
+
+/// Returns a sentence as the page shows it, whichever mode has written it.
+fn shown_text(selector: &str) -> Option<String> {
+    let copy: Element = element(selector)?
+        .clone_node_with_deep(true)
+        .ok()?
+        .unchecked_into();
+    select_all(&copy, ".unseen, button")
+        .iter()
+        .for_each(Element::remove);
+    copy.text_content()
 }
 
 /// Returns a file name with the seed and the time of the run.

@@ -7,5 +7,6 @@ pub mod export;
 pub mod import;
 pub mod moments;
 pub mod picture;
+mod plain_svg;
 pub mod texts;
 pub mod view;

@@ -25,6 +25,8 @@ pub enum Msg {
     Save,
     /// Ask about the same logs in the later term in which they occur.
     Later,
+    /// Ask about the same logs in the larger cluster in which they occur.
+    Larger,
     /// Go to the moment of the panel at this position.
     GoTo(usize),
     /// A search has opened its run. If a switch makes it fail, show why.
@@ -38,13 +40,6 @@ pub struct StripPage {
     pub(super) with_paper: Option<Rc<Strip>>,
     /// What the strip was made for. Back may lead from one run's strip to another's.
     made_for: Option<(StripOf, Fingerprint, Option<Table>)>,
-}
-
-pub(super) fn later_table(strip: &Strip) -> Option<&Table> {
-    match &strip.answer.as_ref()?.verdict {
-        Verdict::No { later, .. } => later.as_ref(),
-        Verdict::Yes | Verdict::Undecided => None,
-    }
 }
 
 impl StripPage {
@@ -92,11 +87,18 @@ impl StripPage {
                 Reply::from(Request::RevealStage).and(Request::Play(true))
             }
             (Msg::Share, _) => Request::Command(Command::CopyLink).into(),
-            (Msg::Later, Some(strip)) => later_table(strip).map_or(Reply::NOTHING, |table| {
-                Request::GoTo(Route::from(Place::of_table(table)).under(FullPage::Strip(StripOf::Table)))
-                    .into()
-            }),
-            (Msg::GoTo(_), Some(strip)) if strip.answer.is_some() && strip.recording.is_none() => {
+            (Msg::Later | Msg::Larger, Some(strip)) => {
+                let table = strip.answer().and_then(|answer| match &answer.verdict {
+                    Verdict::No { later, .. } if matches!(msg, Msg::Later) => later.as_ref(),
+                    Verdict::No { larger, .. } => larger.as_ref(),
+                    Verdict::Yes(_) | Verdict::Undecided => None,
+                });
+                table.map_or(Reply::NOTHING, |table| {
+                    Request::GoTo(Route::from(Place::of_table(table)).under(FullPage::Strip(StripOf::Table)))
+                        .into()
+                })
+            }
+            (Msg::GoTo(_), Some(strip)) if strip.answer().is_some() && strip.recording().is_none() => {
                 Request::ClosePage.into()
             }
             (Msg::GoTo(position), Some(strip)) => {

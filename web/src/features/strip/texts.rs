@@ -3,13 +3,13 @@
 use crate::i18n::{self, Text};
 use raft_lab::say;
 use raft_lab::strip::Strip;
+use raft_lab::strip::history::Verdict;
 use raft_lab::strip::logs::Logs;
-use raft_sim::node_name;
+use raft_sim::{Term, node_name};
 
 pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");
 pub(super) const WITH_YOURS: Text = Text::new("With your Raft", "Mit deinem Raft");
 pub(super) const SAVE: Text = Text::new("Save picture", "Bild sichern");
-pub(super) const WITH_LATER_TERM: Text = Text::new("Show how", "Zeigen, wie");
 const KEY: Text = Text::new(
     "Dashed: not committed. Pale: committed, unknown to this node. Filled: known to be committed. Struck: just lost. Thick outline: the entry to watch. Crown: leader, with “start” as its first entry. Arrow: a message.",
     "Gestrichelt: nicht committet. Blass: committet, ohne dass der Knoten es weiß. Gefüllt: als committet bekannt. Durchgestrichen: gerade verloren. Dicker Rand: der verfolgte Eintrag. Krone: Leader, mit „Start“ als erstem Eintrag. Pfeil: eine Nachricht.",
@@ -19,8 +19,8 @@ const KEY_OF_HISTORY: Text = Text::new(
     "Jedes Bild zeigt das Ende eines Terms. Eine Zelle zeigt den Term ihres Eintrags; der erste jedes Terms ist der No-op des Leaders. Gestrichelt: nicht committet. Blass: committet, ohne dass der Knoten es weiß. Gefüllt: als committet bekannt. Krone: Leader. Haken: Stimme gegeben. Kreuz: verweigert.",
 );
 const KEY_OF_REASON: Text = Text::new(
-    "The picture is your table. Thick outline: an entry that stood in the way. Cross: cannot have voted for the leader. This assumes that the table has all nodes, that they were always the members, and that no disk was wiped.",
-    "Das Bild ist deine Tabelle. Dicker Rand: ein Eintrag, der im Weg stand. Kreuz: kann den Leader nicht gewählt haben. Vorausgesetzt ist, dass die Tabelle alle Knoten zeigt, dass sie immer die Mitglieder waren und dass keine Platte gelöscht wurde.",
+    "The picture is your table. Thick outline: an entry that stood in the way. Cross: cannot have voted for the leader. This assumes that the members never changed, and that no disk was wiped.",
+    "Das Bild ist deine Tabelle. Dicker Rand: ein Eintrag, der im Weg stand. Kreuz: kann den Leader nicht gewählt haben. Vorausgesetzt ist, dass die Mitglieder nie gewechselt haben und dass keine Platte gelöscht wurde.",
 );
 pub(super) const NO_REPLAY: Text = Text::new(
     "The run with the paper’s rule is too long to show.",
@@ -28,16 +28,24 @@ pub(super) const NO_REPLAY: Text = Text::new(
 );
 
 pub(super) fn key(strip: &Strip) -> &'static str {
-    match (&strip.answer, &strip.recording) {
+    match strip.answer().map(|answer| &answer.verdict) {
         _ if strip.panels.is_empty() => "",
-        (None, _) => KEY.now(),
-        (Some(_), Some(_)) => KEY_OF_HISTORY.now(),
-        (Some(_), None) => KEY_OF_REASON.now(),
+        None => KEY.now(),
+        Some(Verdict::Yes(_)) => KEY_OF_HISTORY.now(),
+        Some(_) => KEY_OF_REASON.now(),
     }
 }
 
+pub(super) fn by_term(term: Term) -> String {
+    say!("Show how, by term {term}", "Zeigen, wie: bis Term {term}")
+}
+
+pub(super) fn with_nodes(nodes: usize) -> String {
+    say!("Show how, with {nodes} nodes", "Zeigen, wie: mit {nodes} Knoten")
+}
+
 pub(super) fn subtitle(strip: &Strip) -> String {
-    let remark = strip.answer.as_ref().map(|answer| answer.remark.clone() + " ");
+    let remark = strip.answer().map(|answer| answer.remark.clone() + " ");
     remark.unwrap_or_default() + &omitted(strip.omitted)
 }
 

@@ -139,7 +139,8 @@ fn edit_turns_every_switch_on_again() {
 fn edit_is_not_blamed_or_tested_while_a_switch_of_the_host_is_off() {
     let mut recording = found(&longest_log(), EditSearch::EVENTS)
         .unwrap()
-        .recording
+        .recording()
+        .cloned()
         .unwrap();
     let switch = Mutant::named("snapshot_has_sessions").unwrap();
     switch.switch_off(&mut recording.settings);

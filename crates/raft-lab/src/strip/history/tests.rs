@@ -59,7 +59,7 @@ fn panels_tell_what_the_events_of_their_run_say() {
     let mut said = String::new();
     for table in sweep::sample(tables(600)) {
         let strip = Strip::of_table(&table);
-        let Some(recording) = &strip.recording else {
+        let Some(recording) = strip.recording() else {
             continue;
         };
         let (mut run, mut since) = (Run::open(recording).unwrap(), EventId(0));
@@ -158,7 +158,7 @@ fn watching_waits_at_each_panel_and_has_true_captions_in_between() {
     let mut findings = Vec::new();
     for table in sweep::sample(tables(40)).filter(|table| table.rows().len() > 1) {
         let (strip, mut lab) = (Strip::of_table(&table), lab_watching(&table));
-        for panel in strip.panels.iter().filter(|_| strip.recording.is_some()) {
+        for panel in strip.panels.iter().filter(|_| strip.recording().is_some()) {
             lab.play(true);
             lab.frame(200_000);
             while lab.playing() {
@@ -218,11 +218,51 @@ fn no_gives_the_reason_of_the_published_answer() {
     let strip = Strip::of_table(&Table::from_address("1,1,1/1,1,2,2,2/1,1,3").unwrap());
     let text = format!("{} {} {}", strip.title, strip.panels[0].says, strip.panels[0].why);
     for words in [
-        "No, these logs cannot arise.",
+        "Not with these 3 nodes alone, but in a cluster of 5.",
         "Nobody could have won term 3. Its leader needed 2 of 3 votes, but could get at most 1.",
         "begins at index 3, so its leader was elected with a log that ended in an entry of term 1 at index 2.",
         "A already had an entry of term 1 at index 3.\nB already had an entry of term 2 at index 5.",
     ] {
         assert!(text.contains(words), "{text}");
     }
+}
+
+#[test]
+fn part_of_a_cluster_gets_the_history_of_a_larger_one() {
+    // Ongaro's Raft quiz, question 3 (c). His cluster has six nodes.
+    let strip = Strip::of_table(&Table::from_address("leader:1,1,3,3,3,5,term7/c:1,1,6,6,6,6,6").unwrap());
+    assert_eq!(
+        strip.title,
+        "Not with these 2 nodes alone, but in a cluster of 3."
+    );
+    assert!(strip.panels[0].why.ends_with(
+        "\nA has an entry of term 5 at index 6. That entry is older than term 6, so the node that held it at the election refused."
+    ));
+}
+
+#[test]
+fn larger_cluster_is_the_smallest_one_and_has_a_run_to_the_same_logs() {
+    let mut found = 0;
+    for table in sweep::sample(tables(600)) {
+        let strip = Strip::of_table(&table);
+        let Some(Verdict::No { larger, .. }) = strip.answer().map(|answer| &answer.verdict) else {
+            continue;
+        };
+        // Five empty logs outvote six others.
+        let (larger, nodes) = (
+            larger.as_ref().unwrap_or_else(|| panic!("{table}")),
+            table.rows().len(),
+        );
+        assert_eq!(
+            (&larger.rows()[..nodes], larger.highest_term()),
+            (table.rows(), table.highest_term())
+        );
+        let run = Strip::of_table(larger).recording().unwrap().replay().unwrap();
+        let logs = |table: &Table| Vec::from_iter(table.rows().iter().map(|row| row.terms.clone()));
+        assert_eq!(logs(&Table::of(&run).unwrap()), logs(larger));
+        let smaller = Table::from_address(larger.address().strip_suffix("/-").unwrap()).unwrap();
+        assert!(!matches!(given::occurs(&smaller), Occurs::Yes(_)), "{table}");
+        found += 1;
+    }
+    assert!(found >= 10 || !sweep::is_full(), "{found}");
 }

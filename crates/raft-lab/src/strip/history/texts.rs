@@ -6,14 +6,15 @@ use crate::nouns::plain_names as names;
 use crate::say;
 use crate::strip::Panel;
 use crate::strip::logs::{Logs, Row};
-use raft_sim::given::{Election, Holder, Refutation, Table};
-use raft_sim::{LogId, NodeId, Term, node_name};
+use raft_sim::given::{self, Election, Holder, Refutation, Table};
+use raft_sim::{Index, LogId, NodeId, Term, node_name};
 
 pub(super) const NO_WINNER: Text = Text::new("no possible winner", "kein Sieger möglich");
 
-pub(super) fn verdict(verdict: &Verdict, term: Term, panels: usize) -> (String, String) {
+pub(super) fn verdict(verdict: &Verdict, table: &Table, panels: usize) -> (String, String) {
+    let term = table.highest_term();
     match verdict {
-        Verdict::Yes => (
+        Verdict::Yes(_) => (
             say!("Yes, these logs can arise.", "Ja, diese Logs können entstehen."),
             match panels {
                 0 => say!("Every cluster starts like this.", "So beginnt jeder Cluster."),
@@ -27,42 +28,72 @@ pub(super) fn verdict(verdict: &Verdict, term: Term, panels: usize) -> (String, 
                 ),
             },
         ),
-        Verdict::No { is_final: true, .. } => (
-            say!(
-                "No, these logs cannot arise.",
-                "Nein, diese Logs können nicht entstehen."
-            ),
-            say!(
-                "Not by term {term}, and not after later elections either.",
-                "Nicht bis Term {term}, und auch nicht nach späteren Wahlen."
-            ),
-        ),
-        Verdict::No { later, .. } => (
-            say!(
-                "No, not if term {term} is the latest term.",
-                "Nein, nicht wenn Term {term} der neueste ist."
-            ),
-            match later.as_ref().map(Table::highest_term) {
+        Verdict::No {
+            later,
+            larger,
+            is_final,
+        } => {
+            let (nodes, larger) = (
+                table.rows().len(),
+                larger.as_ref().map(|larger| larger.rows().len()),
+            );
+            let title = match (larger, is_final) {
+                (Some(more), _) => say!(
+                    "Not with these {nodes} nodes alone, but in a cluster of {more}.",
+                    "Nicht mit diesen {nodes} Knoten allein, aber in einem Cluster aus {more}."
+                ),
+                (None, true) => say!(
+                    "No, not in a cluster of {nodes} nodes.",
+                    "Nein, nicht in einem Cluster aus {nodes} Knoten."
+                ),
+                (None, false) => say!(
+                    "No, not with {nodes} nodes, if term {term} is the latest term.",
+                    "Nein, nicht mit {nodes} Knoten, wenn Term {term} der neueste ist."
+                ),
+            };
+            let by_nodes = match larger {
+                Some(_) => say!(
+                    "If the table shows the whole cluster, the answer is no. If it shows only some nodes, it can be yes. ",
+                    "Zeigt die Tabelle den ganzen Cluster, ist die Antwort nein. Zeigt sie nur einige Knoten, kann sie ja sein. "
+                ),
                 None => say!(
-                    "This says nothing about the same logs with nodes in later terms.",
-                    "Über dieselben Logs mit Knoten in späteren Terms sagt das nichts."
+                    "This says nothing about a cluster with more nodes. ",
+                    "Über einen Cluster mit mehr Knoten sagt das nichts. "
                 ),
-                Some(later) if later == term.next() => say!(
-                    "One more election would do: the leader of term {later} can copy old entries, and leave none of its own. If your question allows that, its answer is yes.",
-                    "Eine weitere Wahl würde genügen: Der Leader von Term {later} kann alte Einträge kopieren, ohne eigene zu hinterlassen. Lässt deine Aufgabe das zu, ist die Antwort ja."
-                ),
-                Some(later) => say!(
-                    "These logs can arise by term {later}: later leaders can copy old entries, and leave none of their own.",
-                    "Bis Term {later} geht es: Spätere Leader können alte Einträge kopieren, ohne eigene zu hinterlassen."
-                ),
-            },
-        ),
+            };
+            (
+                title,
+                by_nodes + &later_terms(term, later.as_ref().map(Table::highest_term), *is_final),
+            )
+        }
         Verdict::Undecided => (
             say!("Undecided.", "Nicht entschieden."),
             say!(
                 "Raftarium has found no run that reaches these logs by term {term}, and no proof that there is none. It does not try all that a leader could have done in a term without entries.",
                 "Raftarium hat keinen Lauf gefunden, der bis Term {term} zu diesen Logs führt, und keinen Beweis, dass es keinen gibt. Es probiert nicht alles, was ein Leader in einem Term ohne Einträge getan haben könnte."
             ),
+        ),
+    }
+}
+
+/// Says what further elections among the table's nodes could do.
+fn later_terms(term: Term, later: Option<Term>, is_final: bool) -> String {
+    match later {
+        None if is_final => say!(
+            "Elections after term {term} would not help these nodes.",
+            "Wahlen nach Term {term} würden diesen Knoten nicht helfen."
+        ),
+        None => say!(
+            "Whether elections after term {term} would help these nodes is open.",
+            "Ob Wahlen nach Term {term} diesen Knoten helfen würden, ist offen."
+        ),
+        Some(later) if later == term.next() => say!(
+            "One more election would do, also for these nodes alone: the leader of term {later} can copy old entries, and leave none of its own.",
+            "Eine weitere Wahl würde auch diesen Knoten allein genügen: Der Leader von Term {later} kann alte Einträge kopieren, ohne eigene zu hinterlassen."
+        ),
+        Some(later) => say!(
+            "These nodes alone can get these logs by term {later}: later leaders can copy old entries, and leave none of their own.",
+            "Bis Term {later} geht es auch mit diesen Knoten allein: Spätere Leader können alte Einträge kopieren, ohne eigene zu hinterlassen."
         ),
     }
 }
@@ -200,8 +231,8 @@ pub(super) fn reason(reason: &Refutation, table: &Table) -> (String, String) {
     for (holder, id) in &reason.refusals {
         let entry = entry_name(*id);
         let node = match has_names || !others.is_empty() {
-            true => Text::new("Another node", "Ein weiterer Knoten"),
-            false => Text::new("One node", "Ein Knoten"),
+            true => Text::new("another node", "ein weiterer Knoten"),
+            false => Text::new("the node", "der Knoten"),
         };
         match holder {
             Holder::Node(node) => {
@@ -210,14 +241,21 @@ pub(super) fn reason(reason: &Refutation, table: &Table) -> (String, String) {
             }
             Holder::Leader(later) => {
                 others += &say!(
-                    "\n{node} already had {entry}: it won term {later} with it, and no leader in between had it.",
-                    "\n{node} hatte schon {entry}: Er gewann damit Term {later}, und kein Leader dazwischen hatte ihn."
+                    "\nThe leader of term {later} already had {entry}: it was elected with it, and no leader in between had it.",
+                    "\nDer Leader von Term {later} hatte schon {entry}: Er wurde damit gewählt, und kein Leader dazwischen hatte ihn."
                 );
             }
             _ => {
+                let has_it = |row: &given::Row| {
+                    (1..)
+                        .zip(&row.terms)
+                        .any(|(index, term)| (Index(index), *term) == (id.index, id.term))
+                };
+                let owner = table.nodes().find(|(_, row)| has_it(row)).map(|(node, _)| node);
+                let owner = names(owner.as_slice());
                 others += &say!(
-                    "\n{node} already had {entry}, or that entry could not be where the table has it.",
-                    "\n{node} hatte schon {entry}, sonst stünde der nicht dort, wo die Tabelle ihn zeigt."
+                    "\n{owner} has {entry}. That entry is older than term {term}, so {node} that held it at the election refused.",
+                    "\n{owner} hat {entry}. Der ist älter als Term {term}, also lehnte {node} ab, der ihn bei der Wahl hatte."
                 );
             }
         }

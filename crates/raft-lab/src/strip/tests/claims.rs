@@ -37,6 +37,11 @@ pub(super) const CLAUSES: &[Claim] = &[
     ("is cut off", |c| c.actions().any(|action| matches!(action, Action::Partition { groups } if *groups == [c.nodes(0)]))),
     ("heals", |c| c.actions().any(|action| *action == Action::MendAll)),
     ("stops", |c| c.actions().any(|action| matches!(action, Action::Stop { node } if c.is(0, *node)))),
+    ("is added", |c| c.actions().any(|action| *action == Action::AddNode) && c.before.is_none_or(|before| before.node(c.nodes(0)[0]).is_none()) && c.nodes(0)[0].0 > c.recording.settings.nodes),
+    ("sends {n} commands", |c| {
+        let sent = c.actions().filter(|action| matches!(action, Action::Submit { .. })).count() as u64;
+        sent == c.number(1) || c.first == 0 && sent > c.number(1)
+    }),
     ("keeps writing", |c| c.actions().any(|action| matches!(action, Action::KeepWriting { .. } | Action::StartWriting { .. }))),
     ("is delayed", |c| c.actions().any(|action| matches!(action, Action::DelayMessage { name, .. } if c.names(*name)))),
     ("is dropped", |c| c.actions().any(|action| matches!(action, Action::DropMessage { name } if c.names(*name)))),
@@ -52,7 +57,14 @@ pub(super) const SENTENCES: &[Claim] = &[
         granted || c.decided(RuleName::Vote, 4, &[(Name::LastLogIndex, 2), (Name::LastLogTerm, 3), (Name::MyLastLogIndex, 5), (Name::MyLastLogTerm, 6)])
     }),
     ("{node} refuses under both rules, because {node}’s log is less up to date", |c| c.has(1, |event| matches!(event, Event::VoteRefused { candidate, why: VoteRefusal::LogBehind { theirs, ours }, .. } if c.is(2, *candidate) && theirs < ours))),
-    ("{node} was in term {n}, and got an? [a-z ]+ of term {n} from {node}", |c| c.decided(RuleName::NewTerm, 1, &[(Name::CurrentTerm, 2), (Name::Term, 3)])),
+    ("{node} was in term {n}, and got an? [a-z ]+ of term {n} from {node}", |c| [RuleName::NewTerm, RuleName::Vote, RuleName::Accept].into_iter().any(|rule| c.decided(rule, 1, &[(Name::CurrentTerm, 2), (Name::Term, 3)]))),
+    ("In your rule, (.*)", |c| c.decisions.iter().any(|(_, decision)| raft_sim::story::own_clause(crate::i18n::Language::English, decision).as_ref() == Some(&c.words[1]))),
+    ("Terms? {n}(?: to {n})? had no winner", |c| (c.number(1)..=c.number(1).max(c.number(2))).all(|term| !c.all().any(|record| is_win(record, Some(term))))),
+    ("{nodes} (?:has|have) moved on to term {n}(, which has no leader yet)?", |c| {
+        let term = |cluster: &raft_sim::Cluster, node| cluster.node(node).map_or(0, |view| view.status.term.0);
+        c.nodes(1).iter().all(|node| term(c.cluster, *node) == c.number(2) && c.before.is_none_or(|before| term(before, *node) < c.number(2)))
+            && (c.words[3].is_empty() || !c.all().any(|record| is_win(record, Some(c.number(2)))))
+    }),
     ("The append follows entry {n} of term {n}, but {node}’s entry {n} is of term {n}", |c| c.decided(RuleName::Accept, 3, &[(Name::PrevLogIndex, 1), (Name::PrevLogTerm, 2)]) && c.has_held(3, c.id(4))),
     ("{node}’s append has an entry {n} of term {n}", |c| c.decisions.iter().any(|(_, decision)| decision.from == Some(c.nodes(1)[0]) && [Name::Index, Name::EntryTerm].map(|name| value(decision, name)) == [c.number(2), c.number(3)])),
     ("It then stores the append, which ends with entry {n}, but {node}’s log had ended with entry {n}", |c| c.decided(RuleName::Delete, 2, &[(Name::MyLastLogIndex, 3)]) && c.decisions.iter().any(|(_, decision)| value(decision, Name::PrevLogIndex) + value(decision, Name::Entries) == c.number(1))),
@@ -63,7 +75,7 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("{node} counts {n} copies, by replies that were sent before the loss", |c| c.has(1, |event| matches!(event, Event::Committed { why: CommitReason::Majority { holders, .. }, .. } if u64::from(*holders) == c.number(2)))),
     ("{node} had not saved it yet", |c| c.records().any(|record| c.is_at(1, record) && matches!(record.what, EventKind::Stopped { writes_lost } if writes_lost > 0))),
     ("As entry {n}, {node} has applied .+, and {node} has applied .+", |c| matches!(Harm::of(c.recording), Some((Harm::DifferentEntries { index, applied }, ..)) if index.0 == c.number(1) && c.is(2, applied[0].0) && c.is(3, applied[1].0))),
-    ("Correcting only this one decision does not prevent the harm", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
+    ("Even with the paper’s rule at this moment, yours would do harm at a later one", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
     ("This repeats: {n} times so far", |c| c.all().filter(|record| is_decision(record)).count() as u64 >= c.number(1)),
     ("The step “.*” does not happen with the switch on", |c| off_in(&c.recording.settings).next().is_some()),
     ("The client was told that {entry} is done, but {node} has committed a log without it", |c| {

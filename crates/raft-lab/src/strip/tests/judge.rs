@@ -69,7 +69,7 @@ pub(super) fn false_claims(strip: &Strip, recording: &Recording, harmed: Option<
                 records: cluster.journal().since(since).cloned().collect(),
                 logs: cluster
                     .node_ids()
-                    .filter(|_| strip.recording.is_some())
+                    .filter(|_| strip.recording().is_some())
                     .map(log)
                     .collect(),
             });
@@ -135,6 +135,7 @@ fn is_picture_of(panel: &Panel, case: &Case) -> bool {
         (row.term, row.is_stopped) == (node.status.term.0, is_stopped)
             && row.leads == (cluster.role(row.node) == Some(Role::Leader) && !is_stopped)
             && row.labels.iter().any(|label| label == "cut off") == (is_alone && cluster.nodes() > 1)
+            && row.is_member == cluster.configuration().is_member(row.node)
             && columns.last().unwrap().1 >= last
             && held.len() == columns.iter().filter(|(first, _)| *first <= last).count()
             && held.iter().all(|cell| match &cell.entry {
