@@ -1083,6 +1083,17 @@ const AREAS: Record<string, Checks> = {
       await shows(page, "[data-verdict]");
       expect((await cluster.recording()).actions).toMatchObject([{ action: { do: "edit_rule", rule: "follow", text: "0" } }]);
     },
+    "rule-refuses": async ({ user, cluster, page }) => {
+      await user.press("tab-rules");
+      await user.press("rule", ':is([data-rule="accept"] *)');
+      await user.press("rule-edit");
+      await user.write("field:rule-text", "if args.Term < rf.currentTerm {");
+      await user.press("rule-try");
+      await shows(page, "[data-rewritten]", 0);
+      await user.press("rule-refuses");
+      const text = "not (term < currentTerm) and log[prevLogIndex].term == prevLogTerm";
+      expect((await cluster.recording()).actions).toMatchObject([{ action: { do: "edit_rule", rule: "accept", text } }]);
+    },
   },
 
   search: {
@@ -1140,12 +1151,15 @@ const AREAS: Record<string, Checks> = {
       await expect(page.locator('[data-field="link"]')).toHaveValue(/#run=/);
       await closeDialog(page);
     },
-    "logs-history logs-later": async ({ user, page }) => {
+    "logs-history logs-later logs-larger": async ({ user, page }) => {
       await visit(page, "logs/1/1/2");
       await user.press("logs-history");
       await shows(page, '[data-occurs="no"]');
       await user.press("logs-later");
       await shows(page, '[data-occurs="yes"] [data-strip-panel]', 3);
+      await visit(page, "logs/1/2&history");
+      await user.press("logs-larger");
+      await shows(page, '[data-occurs="yes"] [data-row="C"]');
     },
     "stage:election watch-election run-from-here back-to-table": async ({ user, page }) => {
       await visit(page, "logs/1,2/1/1");

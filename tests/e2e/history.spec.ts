@@ -51,3 +51,12 @@ test("an answer has an address, and Back leaves it", async ({ lab, page }) => {
   await lab.command("who-can-win").click();
   await expect(page.locator('[data-can-win="ABC"]')).toBeVisible();
 });
+
+test("a part of a cluster leads to the history of a larger one", async ({ lab, page }) => {
+  await page.goto("./#logs/leader:1,1,3,3,3,5,term7/c:1,1,6,6,6,6,6&history");
+  await expect(answer(page, "no")).toContainText(/but in a cluster of 3.*leader has an entry of term 5/s);
+  await expect(panels(page).locator(".row-name")).toHaveText(["leader", "c"]);
+  await lab.command("logs-larger").click();
+  await expect(answer(page, "yes")).toBeVisible();
+  await expect(panels(page).last().locator("[data-row]")).toHaveCount(3);
+});

@@ -1,37 +1,6 @@
 // Sharing a run as embed code, a file or a test, and the stage as a picture or a clip.
 import { download } from "./download.ts";
-import { daily, drop, expect, long, test, type Lab } from "./lab.ts";
-import { settle } from "./waits.ts";
-
-/** How a saved picture looks outside the page: its size, and the colours of its background and of each node. */
-async function alone(lab: Lab, svg: string): Promise<{ width: number; height: number; paper: string; discs: string[] }> {
-  const other = await lab.page.context().newPage();
-  await other.setContent("<img>");
-  const shown = await other.evaluate(async (svg) => {
-    const parsed = new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
-    const numbers = (element: Element, name: string) => (element.getAttribute(name)?.match(/-?[\d.]+/g) ?? []).map(Number);
-    const [left = 0, top = 0] = numbers(parsed, "viewBox");
-    const image = document.images[0];
-    if (!image) throw new Error("there is no image");
-    image.src = URL.createObjectURL(new Blob([svg], { type: "image/svg+xml" }));
-    await image.decode();
-    const canvas = document.createElement("canvas");
-    canvas.width = image.naturalWidth;
-    canvas.height = image.naturalHeight;
-    const draws = canvas.getContext("2d", { willReadFrequently: true });
-    draws?.drawImage(image, 0, 0);
-    const colour = (x: number, y: number) =>
-      `rgb(${[...(draws?.getImageData(Math.round(x), Math.round(y), 1, 1).data ?? [])].slice(0, 3).join(", ")})`;
-    const discs = [...parsed.querySelectorAll("[data-node]")].map((node) => {
-      const [x = 0, y = 0] = numbers(node, "transform").slice(-2);
-      // Above the centre, which contains the letter.
-      return colour(x - left, y - top - 22);
-    });
-    return { width: image.naturalWidth, height: image.naturalHeight, paper: colour(2, 2), discs };
-  }, svg);
-  await other.close();
-  return shown;
-}
+import { drop, expect, long, test, type Lab } from "./lab.ts";
 
 /** Opens a run with a leader and pauses it. */
 async function arrange(lab: Lab): Promise<void> {
@@ -107,52 +76,6 @@ test("a run can be saved as a Rust test that contains the whole run", async ({ l
   expect(text).toContain(`"fingerprint": "${fingerprint}"`);
   await expect(page.locator("[data-notice]")).toContainText("Saved as seed_2a.rs");
 });
-
-for (const theme of ["light", "dark"] as const) {
-  test(`a saved picture is self-contained and looks like the stage: ${theme}`, { tag: ["@chromium", ...daily(theme === "dark").tag] }, async ({ lab, page }) => {
-    await lab.open({ seed: "2a", speed: "1", theme });
-    const leader = await lab.leader();
-    await page.keyboard.press(" ");
-    await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
-    await lab.nodeCommand(leader, "stop");
-    await page.keyboard.press("Escape");
-    await settle(page);
-    // Wait for the colour transitions to end.
-    await page.waitForFunction(() => document.getAnimations().length === 0, null, { polling: 20 });
-    const stage = await page.evaluate(() => ({
-      discs: [...document.querySelectorAll("[data-disc]")].map((disc) => getComputedStyle(disc).fill),
-      paper: getComputedStyle(document.body).backgroundColor,
-    }));
-    expect(new Set(stage.discs).size, "number of colours with one stopped node").toBe(2);
-    const { name, bytes } = await download(page, () => lab.share("save-svg"));
-    const svg = bytes.toString();
-    expect(name).toMatch(/^raftarium-2a-\d+ms\.svg$/);
-    expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"/);
-    expect(svg).not.toMatch(/<script|class=|style=|foreignObject|href|var\(/);
-    expect(svg, "invisible elements are left out").not.toMatch(/fill-opacity="0"|opacity="0"|fill="none"(?![^>]*stroke=)/);
-    expect(svg).toMatch(/seed 2a \u00b7 [\d.]+ s \u00b7 term \d/);
-    const top = Number(svg.match(/viewBox="\S+ (\S+)/)![1]);
-    const boardTop = await page.locator(".stage-svg .board").evaluate((board: SVGGElement) => board.getBBox().y);
-    expect(top, "the picture contains the whole board").toBeLessThanOrEqual(boardTop);
-    const shown = await alone(lab, svg);
-    const stopped = await page.locator("[data-node]").evaluateAll((nodes) => nodes.findIndex((node) => node.getAttribute("data-state") === "stopped"));
-    // The stopped node is hatched, so its colour depends on the pixel.
-    const plain = <T>(discs: T[]) => discs.filter((_, at) => at !== stopped);
-    expect(shown.discs).toHaveLength(5);
-    expect(plain(shown.discs)).toEqual(plain(stage.discs));
-    expect(shown.discs[stopped], "the stopped node is filled").not.toBe(shown.paper);
-    expect(shown.paper).toBe(stage.paper);
-
-    const { name: pngName, bytes: png } = await download(page, () => lab.share("save-png"));
-    expect(pngName).toMatch(/\.png$/);
-    expect(png.subarray(0, 8).toString("hex")).toBe("89504e470d0a1a0a");
-    // The PNG has twice the width and height.
-    const size = [png.readUInt32BE(16), png.readUInt32BE(20)];
-    expect(Math.abs((size[0] ?? 0) - 2 * shown.width)).toBeLessThanOrEqual(1);
-    expect(Math.abs((size[1] ?? 0) - 2 * shown.height)).toBeLessThanOrEqual(1);
-    await expect(page.locator("[data-notice]")).toContainText(`Saved as ${pngName}`);
-  });
-}
 
 /** Plays a clip in the browser. Returns its size, its length, and how many pixels differ between the first and the last frame. */
 async function played(lab: Lab, bytes: Buffer): Promise<{ width: number; height: number; seconds: number; differs: number }> {

@@ -28,7 +28,9 @@ const WASM: Prerequisite = Target(WASM_TARGET);
 const HOUSE: &[Prerequisite] = &[CURL, UNZIP, Program("zip", "zip", "zip")];
 /// What it takes to build the page, and to open it.
 const PAGE: &[Prerequisite] = &[CURL, WASM, Node, Browser];
-const PAGE_AND_BINARY: &[Prerequisite] = &[CURL, WASM, Node, Browser, CPP];
+/// Draws saved pictures without a browser.
+const RSVG: Prerequisite = Program("rsvg-convert", "librsvg2-bin", "librsvg");
+const PAGE_AND_BINARY: &[Prerequisite] = &[CURL, WASM, Node, Browser, CPP, RSVG];
 
 /// The quickest come first, because the first failure ends the run.
 #[rustfmt::skip]
