@@ -44,8 +44,8 @@ pub(super) const WHOLE_CONDITION: Text = Text::new(
     " Dein Text gilt als die ganze Bedingung für „Ja“.",
 );
 pub(super) const IS_IT_A_REFUSAL: Text = Text::new(
-    "This is true almost only where the paper’s rule says no. If your code says no there, the rule is: ",
-    "Das ist fast nur dort wahr, wo die Regel des Papers Nein sagt. Sagt dein Code dort Nein, lautet die Regel: ",
+    "This is true mostly where the paper’s rule says no. If your code says no there, the rule is: ",
+    "Das ist vor allem dort wahr, wo die Regel des Papers Nein sagt. Sagt dein Code dort Nein, lautet die Regel: ",
 );
 pub(super) const SAYS_NO: Text = Text::new("My code says no there", "Mein Code sagt dort Nein");
 pub(super) const SAYS_YES: Text = Text::new("It says yes there", "Er sagt dort Ja");

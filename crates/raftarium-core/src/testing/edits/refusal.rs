@@ -48,8 +48,8 @@ impl Scope for Sample {
 }
 
 impl Expression {
-    /// If this says yes almost only where the paper's rule says no, returns the text of a rule that refuses there. That
-    /// keeps those of the paper's clauses which this one is not about.
+    /// If this is true much more often where the paper's rule says no than where it says yes, returns the text of a rule that refuses there. That
+    /// keeps each of the paper's clauses that this one does not cover: a program may refuse in several places.
     #[doc(hidden)]
     #[must_use]
     pub fn as_refusal(&self) -> Option<String> {
@@ -60,8 +60,8 @@ impl Expression {
             .iter()
             .filter_map(|clause| Self::parse(self.rule(), clause.text).ok())
             .collect();
-        // Returns true if this says yes in at least one in `parts` of the samples that fail just that clause.
-        let is_often_true = |failed: Option<usize>, parts: usize| {
+        // How often this says yes, in percent of the samples in which just that clause is false, or none.
+        let percent_true = |failed: Option<usize>| {
             let fits = |sample: &Sample| {
                 (parsed.iter().enumerate())
                     .all(|(at, clause)| clause.evaluate_in(sample).is_true() == (Some(at) != failed))
@@ -71,17 +71,21 @@ impl Expression {
                 .filter(fits)
                 .map(|sample| self.evaluate_in(&sample))
                 .collect();
-            results
-                .iter()
-                .filter(|result| result.is_true())
-                .count()
-                .saturating_mul(parts)
-                >= results.len()
+            let count = results.iter().filter(|result| result.is_true()).count();
+            count
+                .saturating_mul(100)
+                .checked_div(results.len())
+                .unwrap_or_default()
         };
-        let kept = (clauses.iter().enumerate()).filter(|(at, _)| !is_often_true(Some(*at), 4));
-        let kept: Vec<_> = kept.map(|(_, clause)| format!(" and {}", clause.text)).collect();
-        (kept.len() < clauses.len() && !is_often_true(None, 6))
-            .then(|| format!("not ({}){}", self.text(), kept.concat()))
+        let covered: Vec<_> = (0..clauses.len()).map(|at| percent_true(Some(at))).collect();
+        let kept = clauses
+            .iter()
+            .zip(&covered)
+            .filter(|(_, percent)| **percent < 100);
+        let kept: String = kept.flat_map(|(clause, _)| [" and ", clause.text]).collect();
+        let least = percent_true(None).saturating_add(25);
+        let is_opposite = covered.iter().any(|percent| *percent >= least);
+        is_opposite.then(|| format!("not ({}){kept}", self.text()))
     }
 }
 
@@ -95,10 +99,11 @@ mod tests {
         let log_check = " and log[prevLogIndex].term == prevLogTerm";
         for (rule, pasted, kept) in [
             (RuleName::Accept, "if args.Term < rf.currentTerm {", log_check),
+            (RuleName::Accept, "term <= currentTerm", log_check),
             (
                 RuleName::Accept,
                 "prevLogIndex > myLastLogIndex",
-                " and term >= currentTerm",
+                " and term >= currentTerm and log[prevLogIndex].term == prevLogTerm",
             ),
             (
                 RuleName::Accept,
@@ -121,10 +126,10 @@ mod tests {
                 "{pasted}"
             );
         }
-        for pasted in [
-            "votedFor != none",
-            "lastLogTerm < myLastLogTerm",
-            "term < currentTerm",
+        for (pasted, clauses) in [
+            ("votedFor != none", 3),
+            ("lastLogTerm < myLastLogTerm", 4),
+            ("term < currentTerm", 3),
         ] {
             let rule = Expression::parse(RuleName::Vote, pasted)
                 .unwrap()
@@ -132,7 +137,7 @@ mod tests {
                 .unwrap();
             assert_eq!(
                 Expression::parse(RuleName::Vote, &rule).unwrap().clauses().len(),
-                3,
+                clauses,
                 "{rule}"
             );
         }
