@@ -8,7 +8,7 @@ const CHARS_MAX: usize = 3;
 pub(crate) fn badge(name: Letter) -> (String, f64) {
     let nodes = (1..=Settings::NODES_MAX).map(NodeId);
     let mut text = name.to_string();
-    if text.chars().count() > CHARS_MAX {
+    if text.len() > 1 {
         let names = Vec::from_iter(nodes.clone().map(|node| node_name(node).to_string()));
         let own = nodes.into_iter().find(|node| node_name(*node) == name);
         text = unique(&text, &names).unwrap_or_else(|| own.map(letter).unwrap_or(name).to_string());
@@ -78,6 +78,7 @@ mod tests {
     fn long_names_get_badges_that_differ() {
         for (names, badges) in [
             ("Server 1,Server-Nord,Server-Sued,München", "S1,SNo,SSu,Mün"),
+            ("(a),(b),S1", "a,b,S1"),
             ("Frankfurt,Frankreich,Fra", "Frf,Frr,Fra"),
             ("node101,node102,nodes", "n11,n12,nod"),
             ("abcxa,abcxb,abcya,abcyb", "A,B,C,D"),
