@@ -93,10 +93,12 @@ impl App {
 
     fn action(&self, event: &KeyboardEvent) -> Option<Action> {
         let key = event.key();
-        if self.visit.layout.overlay.is_some() || self.visit.layout.full_page.is_some() {
+        if self.visit.layout.overlay.is_some() {
             None
         } else if event.ctrl_key() || event.meta_key() || event.alt_key() {
             self.chord(event, &key)
+        } else if self.visit.layout.full_page.is_some() {
+            None
         } else if self.embed.is_some() {
             self.embed_key(event, &key)
         } else if self.visit.layout.slides {
