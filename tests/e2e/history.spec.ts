@@ -57,6 +57,8 @@ test("a part of a cluster leads to the history of a larger one", async ({ lab, p
   await expect(answer(page, "no")).toContainText(/but in a cluster of 3.*leader has an entry of term 5/s);
   await expect(panels(page).locator(".row-name")).toHaveText(["leader", "c"]);
   await lab.command("logs-larger").click();
-  await expect(answer(page, "yes")).toBeVisible();
+  await expect(answer(page, "yes")).toContainText("Yes, in this cluster of 3 nodes.");
   await expect(panels(page).last().locator("[data-row]")).toHaveCount(3);
+  await page.keyboard.press("Control+k");
+  await expect(page.locator('[data-dialog="palette"]')).toBeVisible();
 });

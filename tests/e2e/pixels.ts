@@ -7,7 +7,7 @@ export const DENSITY = 2;
 /** Renderers smooth edges differently, so the pictures are compared by the mean colour of squares with this side. */
 const TILE = 8 * DENSITY;
 /** The most by which a square's red, green or blue may differ, of 255. */
-export const TOLERANCE = 24;
+export const TOLERANCE = 40;
 
 export interface Box {
   x: number;

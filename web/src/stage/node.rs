@@ -519,13 +519,13 @@ pub(crate) fn hatch(svg: &Element) {
     let pattern = add(&definitions, "pattern", "");
     for (name, value) in [
         ("id", "hatch"),
-        ("width", "7"),
-        ("height", "7"),
+        ("width", "10"),
+        ("height", "10"),
         ("patternUnits", "userSpaceOnUse"),
-        ("patternTransform", "rotate(45)"),
     ] {
         set(&pattern, name, value);
     }
     let line = add(&pattern, "path", "hatch-line");
-    set(&line, "d", "M0 0V7");
+    // Office programs cannot rotate a pattern.
+    set(&line, "d", "M-1 1L1 -1M0 10L10 0M9 11L11 9");
 }

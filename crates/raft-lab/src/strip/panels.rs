@@ -162,6 +162,13 @@ fn term_changes(
     {
         text += &texts::had_no_winner(before + 1, won - 1);
     }
+    if panels.is_empty()
+        && term > 1
+        && wins(groups).is_empty()
+        && logs.rows.iter().all(|row| row.cells.is_empty())
+    {
+        text += &texts::had_no_winner(1, term - 1);
+    }
     let is_untold = |row: &&Row| {
         let before = panels
             .last()

@@ -10,8 +10,6 @@ use raft_sim::{Action, Cluster, EventId, Index, Instant, NodeId, Observed, Reign
 
 /// Of more faults and changes of members in one panel, only the latest are told.
 const FAULTS_MAX: usize = 24;
-/// The same for new settings, of which one preset has a dozen.
-const SETTINGS_MAX: usize = 2;
 /// The most entries at the end of a log that are searched for a committed one.
 const SEARCHED_MAX: usize = 2_000;
 
@@ -59,16 +57,18 @@ fn facts(
     let [first, end] = [from, Instant(until.0.saturating_add(1))]
         .map(|at| all.partition_point(|action| action.stamp.at < at));
     let actions = &all[first..end];
-    let count = |test: fn(&Action) -> bool| actions.iter().filter(|done| test(&done.action)).count();
-    let (writes, settings) = (count(is_write), count(sets_conditions));
-    let mut to_skip = [
-        settings.saturating_sub(SETTINGS_MAX),
-        (actions.len() - writes - settings).saturating_sub(FAULTS_MAX),
-    ];
-    let left_out = to_skip.iter().sum();
+    // A preset has a dozen actions, of which the first is told.
+    let is_repeat = |at: usize| {
+        let pair = &actions[at.saturating_sub(1)..=at];
+        at > 0
+            && pair[0].stamp.at == pair[1].stamp.at
+            && pair.iter().all(|done| sets_conditions(&done.action))
+    };
+    let writes = actions.iter().filter(|done| is_write(&done.action)).count();
+    let repeats = (0..actions.len()).filter(|at| is_repeat(*at)).count();
+    let skipped = (actions.len() - writes - repeats).saturating_sub(FAULTS_MAX);
     let added = all[..first].iter().filter(|done| done.action == Action::AddNode);
     let mut newest = added.fold(cluster.settings().nodes, |nodes, _| nodes + 1);
-    let mut untold_writes = Some(writes).filter(|writes| *writes > 1);
     let (mut facts, mut unsaid) = (Vec::new(), reign);
     let mut tell_win = |facts: &mut Vec<Fact>, at: Instant| {
         if let Some(reign) = unsaid.take_if(|reign| reign.from <= at) {
@@ -78,19 +78,11 @@ fn facts(
             ));
         }
     };
-    for Stamped { stamp, action } in actions {
+    let others = (actions.iter().enumerate()).filter(|(at, done)| !is_repeat(*at) && !is_write(&done.action));
+    for (position, (_, Stamped { stamp, action })) in others.enumerate() {
         tell_win(&mut facts, stamp.at);
         newest += u32::from(*action == Action::AddNode);
-        let skips = &mut to_skip[usize::from(!sets_conditions(action))];
-        if is_write(action) && writes > 1 {
-            facts.extend(
-                untold_writes
-                    .take()
-                    .map(|count| fact(Kind::Log, texts::sends_commands(count))),
-            );
-        } else if !is_write(action) && *skips > 0 {
-            *skips -= 1;
-        } else {
+        if position >= skipped {
             facts.extend(of_action(cluster, EventId::default(), action, NodeId(newest)));
         }
     }
@@ -98,7 +90,7 @@ fn facts(
     if reign.is_none() {
         facts.push(fact(Kind::Election, texts::no_leader()));
     }
-    let mut note = texts::earlier_actions(left_out);
+    let mut note = texts::commands_sent(writes) + &texts::left_out(skipped + repeats);
     if let Some(reign) = reign {
         note += &texts::has_committed(reign.leader, committed_by(reign, cluster));
     }

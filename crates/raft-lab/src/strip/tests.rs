@@ -256,7 +256,7 @@ fn summary_keeps_faults_and_members_and_sums_up_writes() {
         "G is added",
         &format!("{name} stops"),
         &format!("remove {name}"),
-        "sends 11 commands",
+        "sent 11 commands",
     ] {
         assert!(
             told.contains(words) && !told.contains("left out"),
@@ -277,6 +277,13 @@ fn summary_keeps_faults_and_members_and_sums_up_writes() {
 fn framed_panel_speaks_of_the_clause_that_was_changed() {
     for (rule, old, new, words, other) in [
         (RuleName::Accept, ">=", ">", "> currentTerm", "logs match"),
+        (
+            RuleName::Accept,
+            ">= currentTerm and log[prevLogIndex].term == prevLogTerm",
+            "> currentTerm",
+            "is not older than",
+            "logs match",
+        ),
         (RuleName::Vote, "term >=", "term >", "is not older than", "log"),
         (
             RuleName::Accept,

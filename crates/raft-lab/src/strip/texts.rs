@@ -18,9 +18,9 @@ pub(super) const PAPER_DIFFERS: Text = Text::new("the runs part here", "hier tre
 pub(super) const SWITCH_MATTERS: Text = Text::new("the switch matters", "der Schalter zählt");
 pub(super) const STOPPED: Text = Text::new("stopped", "gestoppt");
 pub(super) const PAUSED: Text = Text::new("paused", "pausiert");
-pub(super) const LEARNER: Text = Text::new("learner", "Lernender");
+pub(super) const LEARNER: Text = Text::new("learner", "lernt");
 pub(super) const REMOVED: Text = Text::new("removed", "entfernt");
-pub(super) const NO_MEMBER: Text = Text::new("no member", "kein Mitglied");
+pub(super) const NO_MEMBER: Text = Text::new("not a member", "kein Mitglied");
 pub(super) const CUT_OFF: Text = Text::new("cut off", "getrennt");
 
 /// A clause. Those with the same subject and verb are joined: "A copies x=1 to B and C".
@@ -452,6 +452,12 @@ pub(super) fn reason(cluster: &Cluster, node: NodeId, decision: &Decision) -> St
     {
         values += &say!("In your rule, {quote}. ", "In deiner Regel gilt: {quote}. ");
     }
+    if matches!(decision.rule, RuleName::Vote | RuleName::Accept) && clause == Some(0) && term == own {
+        values += &say!(
+            "A node first takes a later term, so here the message’s is never later than its own. ",
+            "Ein Knoten übernimmt zuerst einen späteren Term, hier ist der der Nachricht also nie später als sein eigener. "
+        );
+    }
     values + &sentence(&story::paper_says(language(), decision))
 }
 
@@ -608,11 +614,18 @@ pub(super) fn summary_title(violation: Option<&Violation>) -> String {
     }
 }
 
-pub(super) fn sends_commands(count: usize) -> Words {
-    words(
-        say!("the client", "der Client"),
-        say!("sends {count} commands", "sendet {count} Befehle"),
-    )
+pub(super) fn commands_sent(count: usize) -> String {
+    match count {
+        0 => String::new(),
+        1 => say!(
+            "The client sent 1 command in this time. ",
+            "Der Client hat in dieser Zeit 1 Befehl gesendet. "
+        ),
+        _ => say!(
+            "The client sent {count} commands in this time. ",
+            "Der Client hat in dieser Zeit {count} Befehle gesendet. "
+        ),
+    }
 }
 
 pub(super) fn had_no_winner(first: u64, last: u64) -> String {
@@ -646,13 +659,10 @@ pub(super) fn moved_on(nodes: &[NodeId], term: u64, has_no_leader: bool) -> Stri
     }
 }
 
-pub(super) fn earlier_actions(count: usize) -> String {
+pub(super) fn left_out(count: usize) -> String {
     match count {
         0 => String::new(),
-        _ => say!(
-            "Earlier actions left out: {count}. ",
-            "Frühere Aktionen ausgelassen: {count}. "
-        ),
+        _ => say!("Actions left out: {count}. ", "Ausgelassene Aktionen: {count}. "),
     }
 }
 

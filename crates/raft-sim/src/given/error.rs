@@ -202,8 +202,8 @@ impl Problem {
             ),
             Self::NoMajority(term) => tr!(
                 language,
-                "term {term} had a leader, so a majority must be at least in that term",
-                "Term {term} hatte einen Leader, also muss eine Mehrheit mindestens in diesem Term sein"
+                "term {term} had a leader, so a majority must be at least in that term. If the cluster has more nodes, add a line with - for each",
+                "Term {term} hatte einen Leader, also muss eine Mehrheit mindestens in diesem Term sein. Hat der Cluster mehr Knoten, ergänze für jeden eine Zeile mit -"
             ),
         }
     }

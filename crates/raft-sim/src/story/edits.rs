@@ -4,6 +4,7 @@ use super::{Description, Importance, Language, description, entry_text};
 use crate::edits::{Clause, Decision, Expression, Harm, Name, RuleName, Value, rule_behind};
 use crate::id::node_name;
 use crate::{EntryText, Event, EventKind, Journal, Record};
+use std::cell::RefCell;
 
 /// The effects of a decision follow it within this many records.
 const EFFECTS_MAX: u64 = 16;
@@ -107,20 +108,32 @@ pub fn decision_says(language: Language, decision: &Decision) -> String {
     }
 }
 
-/// The position of the paper's clause that a decision is about: the first that is false, or else the last that the
-/// edit has changed.
+/// The position of the paper's clause that a decision is about: the first that is false, or else the one that has most
+/// names in common with the edit's false clause.
 #[must_use]
 pub fn disputed_clause(decision: &Decision) -> Option<usize> {
-    let (paper, ours) = (
-        Expression::of_paper(decision.rule),
-        Expression::parse(decision.rule, &decision.text).ok(),
-    );
-    let (clauses, ours) = (
-        paper.clauses(),
-        ours.as_ref().map(Expression::clauses).unwrap_or_default(),
-    );
-    let failed = (clauses.iter()).position(|clause| !clause.evaluate(&decision.inputs).is_true());
-    failed.or_else(|| (clauses.iter()).rposition(|clause| !ours.iter().any(|own| own.is_same_as(clause))))
+    let is_false = |clause: &Clause<'_>| !clause.evaluate(&decision.inputs).is_true();
+    let paper = Expression::of_paper(decision.rule);
+    let clauses = paper.clauses();
+    clauses.iter().position(is_false).or_else(|| {
+        let edit = Expression::parse(decision.rule, &decision.text).ok()?;
+        let names = |clause: &Clause<'_>| {
+            let names = RefCell::new(Vec::new());
+            let _ = clause.with_values(&decision.inputs, &|name, _| {
+                names.borrow_mut().push(name.to_owned());
+                String::new()
+            });
+            names.take()
+        };
+        let own = names(edit.clauses().iter().find(|clause| is_false(clause))?);
+        let shared = |clause| names(clause).iter().filter(|name| own.contains(name)).count();
+        let best = clauses
+            .iter()
+            .map(shared)
+            .enumerate()
+            .max_by_key(|(_, count)| *count);
+        best.filter(|(_, count)| *count > 0).map(|(position, _)| position)
+    })
 }
 
 /// What the paper's rule decides instead, and why: "the paper's rule would refuse: A's log is shorter".

@@ -215,19 +215,18 @@ fn figures_7_and_8_occur() {
 /// cluster of six?
 #[test]
 fn quiz_of_the_user_study_gets_the_published_answers() {
-    for (follower, can_occur) in [
-        ("1,1,2,2,3", false),
-        ("1,1,2,2,4,5", false),
-        ("1,1,6,6,6,6,6", true),
-        ("1,1,3,3,2,2", false),
-        ("1,1,1,1,1,1", true),
+    let beside_leader = |follower| Table::from_address(&format!("1,1,3,3,3,5,term7/{follower}"));
+    for (follower, reason) in [
+        ("1,1,2,2,3", "Log Matching"),
+        ("1,1,2,2,4,5", "Log Matching"),
+        ("1,1,3,3,2,2", "the term falls"),
     ] {
-        let table = Table::from_address(&format!("1,1,3,3,3,5,term7/{follower}"));
-        let has_run = |table: Table| {
-            matches!(given::occurs(&table), Occurs::Yes(_))
-                || given::occurs_among_more(&table).is_some_and(|larger| larger.rows().len() <= 6)
-        };
-        assert_eq!(table.is_ok_and(has_run), can_occur, "{follower}");
+        let error = beside_leader(follower).unwrap_err().to_string();
+        assert!(error.contains(reason), "{error}");
+    }
+    for follower in ["1,1,6,6,6,6,6", "1,1,1,1,1,1"] {
+        let larger = given::occurs_among_more(&beside_leader(follower).unwrap()).unwrap();
+        assert_eq!((larger.rows().len(), answer(&larger)), (3, YES), "{follower}");
     }
 }
 

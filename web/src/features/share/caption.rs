@@ -1,7 +1,7 @@
 //! Lays out the text of a saved picture. SVG text does not wrap by itself.
 
 use crate::browser::fonts::Face;
-use crate::ui::geometry::{Rect, Size};
+use crate::ui::geometry::Rect;
 
 /// On a stage that is narrower than this number of pixels, texts get more lines and a smaller font.
 const NARROW_BELOW_WIDTH: f64 = 640.0;
@@ -57,9 +57,9 @@ pub struct Caption {
 }
 
 impl Caption {
-    /// Lays out the texts below a stage. `drawn` is the part that contains the network and the log board.
-    pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3], measure: Measure) -> Self {
-        let narrow = stage.width < NARROW_BELOW_WIDTH;
+    /// Lays out the texts below the part of the stage that is drawn.
+    pub fn of(drawn: Rect, [what, why, when]: [&str; 3], measure: Measure) -> Self {
+        let narrow = drawn.width() < NARROW_BELOW_WIDTH;
         let (big, small, rows) = if narrow {
             (16.0, 12.0, 2.0)
         } else {
@@ -77,7 +77,7 @@ impl Caption {
             // All frames of a clip have the same size, so a long text gets a smaller font instead of more room.
             let bottom = y + size * LINE_HEIGHT * rows;
             loop {
-                let room = (stage.width - 2.0 * MARGIN) / size;
+                let room = (drawn.width() - 2.0 * MARGIN) / size;
                 let texts = break_lines(text, room, &|text| measure(text, kind.face()));
                 let baselines = (1..).map(|number| y + f64::from(number) * size * LINE_HEIGHT);
                 let laid = Vec::from_iter(texts.into_iter().zip(baselines).map(|(text, y)| Line {
@@ -95,7 +95,7 @@ impl Caption {
             y = bottom + 3.0;
         }
         Self {
-            view: Rect::new(0.0, top, stage.width, y + MARGIN),
+            view: Rect::new(drawn.left, top, drawn.right, y + MARGIN),
             lines,
         }
     }
@@ -128,8 +128,6 @@ pub fn break_lines(text: &str, width: f64, measure: &dyn Fn(&str) -> f64) -> Vec
 mod tests {
     use super::*;
 
-    const DRAWN_AREA: Rect = Rect::new(0.0, 58.0, 877.0, 442.0);
-
     fn measure(text: &str, _: Face) -> f64 {
         text.chars()
             .map(|char| if char.is_ascii() { 0.5 } else { 1.0 })
@@ -139,10 +137,10 @@ mod tests {
     #[test]
     fn text_of_any_length_is_whole_and_inside_a_picture_of_one_size() {
         for width in [390.0, 877.0] {
-            let stage = Size { width, height: 564.0 };
-            let short = Caption::of(stage, DRAWN_AREA, ["B leads.", "", "seed 2a"], measure);
+            let drawn = Rect::new(0.0, 58.0, width, 442.0);
+            let short = Caption::of(drawn, ["B leads.", "", "seed 2a"], measure);
             for text in ["word ".repeat(3), "word ".repeat(60), "服务器".repeat(30)] {
-                let Caption { view, lines } = Caption::of(stage, DRAWN_AREA, [text.as_str(); 3], measure);
+                let Caption { view, lines } = Caption::of(drawn, [text.as_str(); 3], measure);
                 assert_eq!(view, short.view);
                 let written = String::from_iter(lines.iter().map(|line| line.text.replace(' ', "")));
                 assert_eq!(written, text.replace(' ', "").repeat(3));
@@ -152,7 +150,7 @@ mod tests {
                 );
                 for line in lines {
                     assert!(
-                        line.y - line.size >= DRAWN_AREA.bottom && line.y < view.bottom,
+                        line.y - line.size >= drawn.bottom && line.y < view.bottom,
                         "{line:?}"
                     );
                     assert!(measure(&line.text, Face::Regular) * line.size <= width - 2.0 * MARGIN);

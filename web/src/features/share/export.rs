@@ -14,10 +14,12 @@ use crate::features::share::texts;
 use crate::i18n;
 use crate::stage::Stage;
 use crate::stage::scene::{Motion, Scene};
+use crate::ui::geometry::Rect;
 use crate::ui::widgets::select_all;
 use raft_lab::Lab;
 use raft_lab::command::Command;
 use raft_lab::format::seconds;
+use raft_lab::modes::presentation::Panel;
 use raft_lab::narration::notices::Notice;
 use raft_lab::visit::Visit;
 use raft_lab::visit::share::Subject;
@@ -266,12 +268,18 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
         texts::moment(lab.cluster().seed(), &seconds(lab.now()), term),
     ];
     let layout = stage.layout();
-    let caption = Caption::of(
-        layout.size,
-        layout.areas.network.and(layout.areas.board),
-        sentences.each_ref().map(String::as_str),
-        fonts::width,
-    );
+    let (both, board) = (layout.areas.network.and(layout.areas.board), layout.areas.board);
+    let drawn = match lab.presentation().panel {
+        // The table's editor is in place of the network.
+        Panel::Editor => Rect::new(
+            (board.left - 16.0).max(0.0),
+            board.top,
+            layout.size.width,
+            board.bottom,
+        ),
+        _ => Rect::new(0.0, both.top, layout.size.width, both.bottom),
+    };
+    let caption = Caption::of(drawn, sentences.each_ref().map(String::as_str), fonts::width);
     Some((picture::svg(stage.element(), &caption)?, caption))
 }
 

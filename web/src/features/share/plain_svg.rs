@@ -58,9 +58,15 @@ impl Copier {
                 set(&copied, &attribute, &from.get_attribute(&attribute)?);
             }
         }
-        if let Some(matrix) = matrix_within(from, parent).filter(|_| name != "tspan") {
-            set_unless(&copied, "transform", &matrix, "matrix(1 0 0 1 0 0)");
-        }
+        // Firefox before version 132 leaves a transform of CSS out of the matrix.
+        let matrix =
+            matrix_within(from, parent).filter(|matrix| name != "tspan" && matrix != "matrix(1 0 0 1 0 0)");
+        set_unless(
+            &copied,
+            "transform",
+            &matrix.unwrap_or_else(|| of("transform")),
+            "none",
+        );
         set_unless(&copied, "opacity", &of("opacity"), "1");
         if is_shape {
             self.paint_shape(from, &copied, &of)?;

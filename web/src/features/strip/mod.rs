@@ -1,5 +1,6 @@
 //! The page of a strip: a run as a few panels, for the verdict about a rule or as a summary.
 
+mod key;
 mod picture;
 pub mod state;
 mod texts;

@@ -3,6 +3,7 @@
 use crate::browser::fonts::{self, Face};
 use crate::features::share::caption::{Caption, Line, LineKind, break_lines};
 use crate::features::share::picture;
+use crate::features::strip::key::key;
 use crate::features::strip::texts;
 use crate::i18n;
 use crate::stage::board::panel::{self, Layout};
@@ -77,7 +78,7 @@ pub(super) fn svg(strip: &Strip) -> Option<String> {
         }
         y += GAP + height;
     }
-    write(&mut y, LineKind::Why, 13.0, texts::key(strip));
+    write(&mut y, LineKind::Why, 13.0, &key(strip));
     // Only an element in the document has computed styles.
     append(document().body()?.as_ref(), &sheet);
     let view = Rect::new(0.0, 0.0, width, y + GAP);

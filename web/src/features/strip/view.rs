@@ -2,6 +2,7 @@
 
 use crate::browser::fonts;
 use crate::features::page::Page;
+use crate::features::strip::key::key;
 use crate::features::strip::state::{Msg, StripPage};
 use crate::features::strip::texts;
 use crate::i18n::{self, Text};
@@ -78,7 +79,7 @@ impl StripPage {
             <CardsPage key={occurs.unwrap_or_default()} name="strip" title={strip.title.clone()} {says} {occurs} onclose={page.onleave()}>
                 <p class="strip-rules">{ strip.rules.join("\n") }</p>
                 <Panels strip={Rc::clone(strip)} send={send.clone()} />
-                <div class="strip-foot"><p>{ texts::key(strip) }</p>{ for buttons }</div>
+                <div class="strip-foot"><p>{ key(strip) }</p>{ for buttons }</div>
             </CardsPage>
         }
     }

@@ -236,7 +236,7 @@ fn part_of_a_cluster_gets_the_history_of_a_larger_one() {
         "Not with these 2 nodes alone, but in a cluster of 3."
     );
     assert!(strip.panels[0].why.ends_with(
-        "\nA has an entry of term 5 at index 6. That entry is older than term 6, so the node that held it at the election refused."
+        "\nA has an entry of term 5 at index 6. It was written before this election, so its holder at that time refused."
     ));
 }
 
@@ -265,4 +265,14 @@ fn larger_cluster_is_the_smallest_one_and_has_a_run_to_the_same_logs() {
         found += 1;
     }
     assert!(found >= 10 || !sweep::is_full(), "{found}");
+}
+
+#[test]
+fn no_names_its_term_if_a_later_one_would_do() {
+    let strip = Strip::of_table(&Table::from_address("1/1/2").unwrap());
+    assert!(
+        strip.title.starts_with("Not by term 2 with these 3 nodes"),
+        "{}",
+        strip.title
+    );
 }

@@ -15,7 +15,17 @@ pub(super) fn verdict(verdict: &Verdict, table: &Table, panels: usize) -> (Strin
     let term = table.highest_term();
     match verdict {
         Verdict::Yes(_) => (
-            say!("Yes, these logs can arise.", "Ja, diese Logs können entstehen."),
+            // Empty logs at the end may stand for nodes that the visitor's own table has left out.
+            match table.rows() {
+                rows @ [.., last] if last.terms.is_empty() => {
+                    let nodes = rows.len();
+                    say!(
+                        "Yes, in this cluster of {nodes} nodes.",
+                        "Ja, in diesem Cluster aus {nodes} Knoten."
+                    )
+                }
+                _ => say!("Yes, these logs can arise.", "Ja, diese Logs können entstehen."),
+            },
             match panels {
                 0 => say!("Every cluster starts like this.", "So beginnt jeder Cluster."),
                 1 => say!(
@@ -38,9 +48,13 @@ pub(super) fn verdict(verdict: &Verdict, table: &Table, panels: usize) -> (Strin
                 larger.as_ref().map(|larger| larger.rows().len()),
             );
             let title = match (larger, is_final) {
-                (Some(more), _) => say!(
+                (Some(more), true) => say!(
                     "Not with these {nodes} nodes alone, but in a cluster of {more}.",
                     "Nicht mit diesen {nodes} Knoten allein, aber in einem Cluster aus {more}."
+                ),
+                (Some(more), false) => say!(
+                    "Not by term {term} with these {nodes} nodes alone, but in a cluster of {more}.",
+                    "Nicht bis Term {term} mit diesen {nodes} Knoten allein, aber in einem Cluster aus {more}."
                 ),
                 (None, true) => say!(
                     "No, not in a cluster of {nodes} nodes.",
@@ -52,9 +66,13 @@ pub(super) fn verdict(verdict: &Verdict, table: &Table, panels: usize) -> (Strin
                 ),
             };
             let by_nodes = match larger {
-                Some(_) => say!(
+                Some(_) if *is_final => say!(
                     "If the table shows the whole cluster, the answer is no. If it shows only some nodes, it can be yes. ",
                     "Zeigt die Tabelle den ganzen Cluster, ist die Antwort nein. Zeigt sie nur einige Knoten, kann sie ja sein. "
+                ),
+                Some(_) => say!(
+                    "If the table shows the whole cluster and term {term} is the latest, the answer is no. If it shows only some nodes, it can be yes. ",
+                    "Zeigt die Tabelle den ganzen Cluster und ist Term {term} der neueste, ist die Antwort nein. Zeigt sie nur einige Knoten, kann sie ja sein. "
                 ),
                 None => say!(
                     "This says nothing about a cluster with more nodes. ",
@@ -230,10 +248,6 @@ pub(super) fn reason(reason: &Refutation, table: &Table) -> (String, String) {
     let has_names = (reason.refusals.iter()).any(|(holder, _)| matches!(holder, Holder::Node(_)));
     for (holder, id) in &reason.refusals {
         let entry = entry_name(*id);
-        let node = match has_names || !others.is_empty() {
-            true => Text::new("another node", "ein weiterer Knoten"),
-            false => Text::new("the node", "der Knoten"),
-        };
         match holder {
             Holder::Node(node) => {
                 let node = node_name(*node);
@@ -254,8 +268,8 @@ pub(super) fn reason(reason: &Refutation, table: &Table) -> (String, String) {
                 let owner = table.nodes().find(|(_, row)| has_it(row)).map(|(node, _)| node);
                 let owner = names(owner.as_slice());
                 others += &say!(
-                    "\n{owner} has {entry}. That entry is older than term {term}, so {node} that held it at the election refused.",
-                    "\n{owner} hat {entry}. Der ist älter als Term {term}, also lehnte {node} ab, der ihn bei der Wahl hatte."
+                    "\n{owner} has {entry}. It was written before this election, so its holder at that time refused.",
+                    "\n{owner} hat {entry}. Der wurde vor dieser Wahl geschrieben, also lehnte ab, wer ihn damals hatte."
                 );
             }
         }

@@ -38,10 +38,6 @@ pub(super) const CLAUSES: &[Claim] = &[
     ("heals", |c| c.actions().any(|action| *action == Action::MendAll)),
     ("stops", |c| c.actions().any(|action| matches!(action, Action::Stop { node } if c.is(0, *node)))),
     ("is added", |c| c.actions().any(|action| *action == Action::AddNode) && c.before.is_none_or(|before| before.node(c.nodes(0)[0]).is_none()) && c.nodes(0)[0].0 > c.recording.settings.nodes),
-    ("sends {n} commands", |c| {
-        let sent = c.actions().filter(|action| matches!(action, Action::Submit { .. })).count() as u64;
-        sent == c.number(1) || c.first == 0 && sent > c.number(1)
-    }),
     ("keeps writing", |c| c.actions().any(|action| matches!(action, Action::KeepWriting { .. } | Action::StartWriting { .. }))),
     ("is delayed", |c| c.actions().any(|action| matches!(action, Action::DelayMessage { name, .. } if c.names(*name)))),
     ("is dropped", |c| c.actions().any(|action| matches!(action, Action::DropMessage { name } if c.names(*name)))),
@@ -58,6 +54,11 @@ pub(super) const SENTENCES: &[Claim] = &[
     }),
     ("{node} refuses under both rules, because {node}’s log is less up to date", |c| c.has(1, |event| matches!(event, Event::VoteRefused { candidate, why: VoteRefusal::LogBehind { theirs, ours }, .. } if c.is(2, *candidate) && theirs < ours))),
     ("{node} was in term {n}, and got an? [a-z ]+ of term {n} from {node}", |c| [RuleName::NewTerm, RuleName::Vote, RuleName::Accept].into_iter().any(|rule| c.decided(rule, 1, &[(Name::CurrentTerm, 2), (Name::Term, 3)]))),
+    ("The client sent {n} commands? in this time", |c| {
+        let sent = c.actions().filter(|action| matches!(action, Action::Submit { .. })).count() as u64;
+        sent == c.number(1) || c.first == 0 && sent > c.number(1)
+    }),
+    ("A node first takes a later term, so here the message’s is never later than its own", |c| c.decisions.iter().all(|(_, decision)| value(decision, Name::Term) <= value(decision, Name::CurrentTerm))),
     ("In your rule, (.*)", |c| c.decisions.iter().any(|(_, decision)| raft_sim::story::own_clause(crate::i18n::Language::English, decision).as_ref() == Some(&c.words[1]))),
     ("Terms? {n}(?: to {n})? had no winner", |c| (c.number(1)..=c.number(1).max(c.number(2))).all(|term| !c.all().any(|record| is_win(record, Some(term))))),
     ("{nodes} (?:has|have) moved on to term {n}(, which has no leader yet)?", |c| {
@@ -85,7 +86,7 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("The client was not told that {entry} is done", |c| !c.was_confirmed()),
     ("{node} and {node} have both won term {n}", |c| [1, 2].iter().all(|word| c.all().any(|record| c.is_at(*word, record) && is_win(record, Some(c.number(3)))))),
     ("Nothing is committed even after 200 election timeouts, although a majority is connected", |c| c.cluster.has_connected_majority() && c.is_stuck()),
-    ("Earlier actions left out: {n}", |c| c.actions().count() as u64 > c.number(1)),
+    ("Actions left out: {n}", |c| c.actions().count() as u64 > c.number(1)),
     ("{node}’s log is committed up to entry {n}", |c| c.cluster.entry(c.nodes(1)[0], Index(c.number(2))).is_some_and(|entry| entry.committed_by_leader)),
     ("{node} has lost its entries from {n} on", |c| {
         let (node, index) = (c.nodes(1)[0], Index(c.number(2)));
