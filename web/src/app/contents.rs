@@ -39,6 +39,7 @@ impl App {
             ("mistake", notice.is_some_and(|notice| notice.is_error)),
             ("notice", notice.is_some() || has_hint),
             ("offers", notice.is_some_and(|notice| !notice.offers.is_empty())),
+            ("page", layout.full_page.is_some()),
             ("sheet", sheet.is_some()),
             ("writing-switch", has_switch),
         ];
