@@ -28,8 +28,12 @@ pub struct Card {
     pub loss: Note,
     /// Why the rule exists.
     pub why: Caption,
-    /// Why no search for other runs is offered, or `None` if one is.
+    /// Why a search for other runs would find none. The page no longer shows it.
     pub no_search_reason: Option<Caption>,
+    /// The heading of the group that begins with this card.
+    pub topic: Option<Caption>,
+    /// The name of a public project that has had this bug, and the address of its report.
+    pub report: Option<(String, String)>,
     pub(crate) script: Script,
 }
 

@@ -13,11 +13,13 @@ use raft_sim::Invariant;
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
 
-const CARD_KEYS: [&str; 9] = [
+const CARD_KEYS: [&str; 11] = [
     "off",
     "breaks",
     "why",
     "no-search",
+    "topic",
+    "report",
     "loss",
     "from",
     "do",
@@ -73,6 +75,8 @@ impl Reader {
             loss: draft.loss.ok_or("`loss: x=5 is lost`")?,
             why: draft.why.ok_or("`why: What the rule is for.`")?,
             no_search_reason: draft.no_search_reason,
+            topic: draft.topic,
+            report: draft.report,
             script: Script {
                 steps: draft.steps,
                 replay_from: draft.replay_from.ok_or("`from: STOP`")?,
@@ -89,6 +93,8 @@ struct Draft {
     loss: Option<Note>,
     why: Option<Caption>,
     no_search_reason: Option<Caption>,
+    topic: Option<Caption>,
+    report: Option<(String, String)>,
     steps: Vec<Vec<(usize, ScriptLine)>>,
     replay_from: Option<usize>,
 }
@@ -101,6 +107,14 @@ impl Draft {
             "breaks" => self.breaks = Some(invariant(text)?),
             "why" => header::text(self.why.get_or_insert_default(), line)?,
             "no-search" => header::text(self.no_search_reason.get_or_insert_default(), line)?,
+            "topic" => header::text(self.topic.get_or_insert_default(), line)?,
+            "report" => {
+                let parts = text
+                    .split_once(" | ")
+                    .filter(|(_, address)| address.starts_with("https://"));
+                let (project, address) = parts.ok_or("write `report: PROJECT | https://…`")?;
+                self.report = Some((project.to_owned(), address.to_owned()));
+            }
             "loss" if text.contains('|') => self.loss = Some(board::note(text, &[], nodes)?),
             "loss" => {
                 let loss = self.loss.get_or_insert(Note {

@@ -36,7 +36,13 @@ impl Picture {
             guide.next(&mut run).ok()?;
         }
         let cluster = run.cluster();
-        if card.breaks != Some(Invariant::ElectionSafety) && card.off != DisabledRule::PreVote {
+        let has_entries = cluster.node_ids().any(|node| {
+            cluster
+                .node(node)
+                .is_some_and(|view| view.status.last.index.0 > 0)
+        });
+        if has_entries && card.breaks != Some(Invariant::ElectionSafety) && card.off != DisabledRule::PreVote
+        {
             return Some(Self::Logs(Box::new(Thumbnail::of(cluster))));
         }
         let views = cluster.node_ids().filter_map(|node| cluster.node(node));

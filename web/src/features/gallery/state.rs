@@ -2,7 +2,7 @@
 
 use crate::features::gallery::view::{CardDialog, Gallery, GalleryAction};
 use crate::features::page::Page;
-use crate::features::request::{Reply, Request};
+use crate::features::request::Reply;
 use raft_lab::modes::place::{Place, Step};
 use raft_lab::modes::presentation::Section;
 use raft_lab::visit::{Cards, Visit};
@@ -33,6 +33,5 @@ pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<Gall
 /// The dialog about the rule of the open card.
 pub fn dialog(page: &Page, onpress: Callback<GalleryAction>) -> Option<Html> {
     let card = Rc::clone(page.lab.modes().card()?.card());
-    let onopen = page.on(|(recording, event)| Request::OpenRun(Box::new(recording), Some(event)));
-    Some(html! { <CardDialog {card} {onpress} {onopen} onclose={page.onclose()} /> })
+    Some(html! { <CardDialog {card} {onpress} onclose={page.onclose()} /> })
 }

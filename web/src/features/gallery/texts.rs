@@ -4,8 +4,8 @@ use crate::i18n::Text;
 use raft_lab::say;
 
 pub const GALLERY_HELP: Text = Text::new(
-    "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. Easy cards come first.",
-    "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel. Die leichten Karten stehen vorn.",
+    "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. In each topic, easy cards come first.",
+    "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel. In jedem Thema stehen die leichten Karten vorn.",
 );
 pub const LOADING: Text = Text::new("Loading the cards …", "Die Karten werden geladen …");
 pub const NOT_LOADED: Text = Text::new(
@@ -21,7 +21,6 @@ pub const INVARIANTS_AT_RISK: Text = Text::new(
     "Invarianten, die ohne sie verletzt werden können",
 );
 pub const NO_INVARIANT: Text = Text::new("none", "keine");
-pub const FIND_A_RUN: Text = Text::new("Find a run", "Lauf suchen");
 pub const WATCH_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen");
 pub const ALL_CARDS: Text = Text::new("All cards", "Alle Karten");
 pub const COMPARE_WITH_RAFT: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");

@@ -5,7 +5,6 @@ use crate::features::gallery::made::{made, use_pictures};
 use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
-use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n::{self, Text};
 use crate::ui::cards_page::CardsPage;
 use crate::ui::dialogs::Dialog;
@@ -14,9 +13,7 @@ use raft_lab::command::Command;
 use raft_lab::format::with_capital;
 use raft_lab::modes::card::{Card, DisabledRule};
 use raft_lab::visit::Cards;
-use raft_sim::goal::Goal;
-use raft_sim::{EventId, Invariant, Recording};
-use raftarium_finder::SearchRequest;
+use raft_sim::Invariant;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -62,7 +59,16 @@ pub fn Gallery(props: &GalleryProps) -> Html {
             </div>
         },
         Cards::Loaded(cards) => {
-            html! { <ol class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ol> }
+            let group = |cards: &[Rc<Card>]| {
+                html! { <>
+                    <h3 class="cards-topic">{ cards[0].topic.as_ref().map(|topic| topic.plain(i18n::language())) }</h3>
+                    <ol class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ol>
+                </> }
+            };
+            cards
+                .chunk_by(|_, next| next.topic.is_none())
+                .map(group)
+                .collect()
         }
     };
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
@@ -98,101 +104,41 @@ fn card_view(card: &Rc<Card>, onpress: &Callback<GalleryAction>) -> Html {
 pub struct CardProps {
     pub card: Rc<Card>,
     pub onpress: Callback<GalleryAction>,
-    /// Called with a run that the search found and the event at which it violates an invariant.
-    pub onopen: Callback<(Recording, EventId)>,
     pub onclose: Callback<()>,
 }
 
-pub enum CardMsg {
-    Begin,
-    Cancel,
-    /// Show the run that was found.
-    Open,
-    SearchTask(SearchMsg),
-}
-
-impl From<SearchMsg> for CardMsg {
-    fn from(msg: SearchMsg) -> Self {
-        Self::SearchTask(msg)
-    }
-}
-
-/// A single card, with a search for a run that violates an invariant because the card's rule is disabled.
-/// Closing the card ends the search.
-pub struct CardDialog {
-    task: SearchTask,
-}
-
-impl Component for CardDialog {
-    type Message = CardMsg;
-    type Properties = CardProps;
-
-    fn create(ctx: &Context<Self>) -> Self {
-        let rule = match ctx.props().card.off {
-            DisabledRule::Rule(rule) => rule.name,
-            _ => "",
-        };
-        Self {
-            task: SearchTask::new(SearchRequest {
-                goal: Goal::AnyLaw.to_string(),
-                rule: rule.to_owned(),
-                first: "0".to_owned(),
-            }),
-        }
-    }
-
-    fn update(&mut self, ctx: &Context<Self>, msg: CardMsg) -> bool {
-        match msg {
-            CardMsg::Begin => self.task.begin(ctx),
-            CardMsg::Cancel => self.task.stop(),
-            CardMsg::Open => {
-                let found = self.task.found();
-                found.into_iter().for_each(|found| ctx.props().onopen.emit(found));
-                return false;
-            }
-            CardMsg::SearchTask(msg) => return self.task.handle(msg),
-        }
-        true
-    }
-
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        let props = ctx.props();
-        let (link, card) = (ctx.link(), &props.card);
-        let (found, running) = (self.task.has_found(), self.task.running());
-        let is_searchable = card.no_search_reason.is_none();
-        let (shared, compared) = (Rc::clone(card), Rc::clone(card));
-        let invariants = invariants(card);
-        let button = |name: &'static str, label: Text, strong: bool, onclick: Callback<MouseEvent>| {
-            html! { <button type="button" class={classes!("button", strong.then_some("strong"))} data-command={name} {onclick}>{ label.now() }</button> }
-        };
-        html! {
-            <Dialog name="card" title={card.chapter.title.plain(i18n::language())} onclose={props.onclose.clone()}>
-                <dl class="gallery-says" data-shown-card={card.name.clone()}>
-                    <dt>{ if card.off == DisabledRule::PreVote { words::THE_EXTENSION } else { words::THE_RULE }.now() }</dt>
-                    <dd>{ with_capital(card.off.says(i18n::language())) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
-                    <dt>{ words::RULE_PURPOSE.now() }</dt>
-                    <dd>{ card.why.written(i18n::language()) }</dd>
-                    <dt>{ words::INVARIANTS_AT_RISK.now() }</dt>
-                    <dd>{ invariants.join(", ") }{ "." }</dd>
-                </dl>
-                { for card.no_search_reason.as_ref().map(|why| html! { <p class="quiet" data-no-search="">{ why.written(i18n::language()) }</p> }) }
-                if is_searchable { { self.task.view() } }
-                <div class="actions">
-                    if found { { button("card-open", i18n::OPEN_FOUND_RUN, true, link.callback(|_| CardMsg::Open)) } }
-                    if running {
-                        { button("card-cancel", i18n::CANCEL, false, link.callback(|_| CardMsg::Cancel)) }
-                    } else if is_searchable {
-                        { button("card-find", if found { i18n::FIND_ANOTHER } else { words::FIND_A_RUN }, !found,
-                                 link.callback(|_| CardMsg::Begin)) }
-                    }
-                    { button("card-kept", words::WATCH_RUN, !is_searchable,
-                             props.onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared)))) }
-                    { button("card-compare", words::COMPARE_WITH_RAFT, false,
-                             props.onpress.reform(move |_| GalleryAction::Compare(Rc::clone(&compared)))) }
-                    { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| GalleryAction::ShowAll)) }
-                </div>
-            </Dialog>
-        }
+/// Explains the rule of a card.
+#[component]
+pub fn CardDialog(
+    CardProps {
+        card,
+        onpress,
+        onclose,
+    }: &CardProps,
+) -> Html {
+    let button = |name: &'static str, label: Text, action: GalleryAction| {
+        let class = classes!(
+            "button",
+            matches!(action, GalleryAction::Begin(_)).then_some("strong")
+        );
+        html! { <button type="button" {class} data-command={name} onclick={onpress.reform(move |_| action.clone())}>{ label.now() }</button> }
+    };
+    html! {
+        <Dialog name="card" title={card.chapter.title.plain(i18n::language())} onclose={onclose.clone()}>
+            <dl class="gallery-says" data-shown-card={card.name.clone()}>
+                <dt>{ if card.off == DisabledRule::PreVote { words::THE_EXTENSION } else { words::THE_RULE }.now() }</dt>
+                <dd>{ with_capital(card.off.says(i18n::language())) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
+                <dt>{ words::RULE_PURPOSE.now() }</dt>
+                <dd>{ card.why.written(i18n::language()) }</dd>
+                <dt>{ words::INVARIANTS_AT_RISK.now() }</dt>
+                <dd>{ invariants(card).join(", ") }{ "." }</dd>
+            </dl>
+            <div class="actions">
+                { button("card-kept", words::WATCH_RUN, GalleryAction::Begin(Rc::clone(card))) }
+                { button("card-compare", words::COMPARE_WITH_RAFT, GalleryAction::Compare(Rc::clone(card))) }
+                { button("card-all", words::ALL_CARDS, GalleryAction::ShowAll) }
+            </div>
+        </Dialog>
     }
 }
 

@@ -25,6 +25,8 @@ pub(crate) struct Buttons {
     pub(crate) tools: Html,
     /// The button that leaves the chapter.
     pub(crate) leave: Html,
+    /// A project that has had the bug of a card, and the address of its report.
+    pub(crate) report: Option<(String, String)>,
 }
 
 fn solution(guide: &Guide, cluster: &Cluster) -> Vec<Action> {
@@ -85,6 +87,9 @@ pub(crate) fn chapter_view(
                 }
                 if number == Some(tour::FIGURE_7) && guide.is_last() {
                     { button("logs-history", HOW_COULD_THEY_ARISE, "course-extra", Press::LogsHistory, onpress) }
+                }
+                if let Some((project, href)) = buttons.report {
+                    <a class="course-report" data-command="card-report" {href} target="_blank" rel="noopener noreferrer">{ words::had_this_bug(&project) }</a>
                 }
                 { for at.focus.loops.iter().map(|group| {
                     let members: Vec<String> = group.members.iter().map(|node| node_name(*node).to_string()).collect();

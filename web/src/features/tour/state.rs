@@ -54,7 +54,9 @@ impl Tour {
         let tools = (tools(guide, cluster).into_iter().map(tool))
             .chain([remedy(page, switch(guide, cluster).as_ref())])
             .collect();
-        let buttons = Buttons { tools, leave };
+        let card = page.lab.modes().card().filter(|_| guide.is_last());
+        let report = card.and_then(|open| open.card().report.clone());
+        let buttons = Buttons { tools, leave, report };
         Some(chapter_view(
             chapter.guide(),
             chapter.number(),

@@ -104,3 +104,7 @@ pub const RECAP_LAB: Text = Text::new(
     "Stop nodes, cut links, go back in time.",
     "Stoppe Knoten, trenne Verbindungen, spule zurück.",
 );
+
+pub fn had_this_bug(project: &str) -> String {
+    say!("{project} had this bug.", "{project} hatte diesen Fehler.")
+}
