@@ -1097,39 +1097,33 @@ const AREAS: Record<string, Checks> = {
   },
 
   search: {
-    "rules rule rule-switches rule-switch find field:goal find-begin find-cancel find-open": async ({ user, page }) => {
+    "find field:goal find-begin find-cancel find-open": async ({ user, page }) => {
       await user.press("find");
       // Correct Raft never reaches this goal.
       await user.choose("field:goal", "election-safety");
       await user.press("find-begin");
       await user.press("find-cancel");
-      await closeDialog(page);
+      await user.choose("field:goal", "split-vote");
+      await user.press("find-begin");
+      await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
+      await user.press("find-open");
+      await says(page, "[data-notice]", "under Branches");
+    },
+    "rules rule rule-switches rule-switch switch-card": async ({ user, page }) => {
       await user.press("rules");
       await user.press("rule", ':is([data-rule="vote"] *)');
       await user.press("rule-switches");
       await user.press("rule-switch");
-      await user.press("find");
-      await user.press("find-begin");
-      await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
-      await user.press("find-open");
-      await says(page, "[data-framed]", "does not happen with the switch on");
-      await closeDialog(page);
-      await shows(page, '[data-laws-broken]:not([data-laws-broken="0"])');
+      await says(page, ".rule-off", "at most one candidate");
+      await user.press("switch-card");
+      await shows(page, '[data-tour="double-vote"]');
     },
-    "card-find card-cancel card-open": async ({ user, page }) => {
-      await visit(page, "gallery/double-vote");
-      await user.press("course-chapters");
-      // The first worker never gets its program, so its search cannot end before it is cancelled.
-      await page.evaluate(() => {
-        const { compile } = WebAssembly;
-        WebAssembly.compile = () => ((WebAssembly.compile = compile), new Promise(() => {}));
-      });
-      await user.press("card-find");
-      await user.press("card-cancel");
-      await user.press("card-find");
-      await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
-      await user.press("card-open");
-      await shows(page, '[data-laws-broken]:not([data-laws-broken="0"])');
+    "card-report": async ({ user, page }) => {
+      await page.context().route("https://github.com/**", (route) => route.fulfill({ body: "the report" }));
+      await visit(page, "gallery/late-vote/rule-on");
+      const opened = page.context().waitForEvent("page");
+      await user.press("card-report");
+      await expect(await opened).toHaveURL(/little-raft\/issues\/44$/);
     },
   },
 

@@ -115,8 +115,10 @@ test("running page downloads nothing for a click, the tour, the cards or a searc
   await page.locator('[data-place="tour"]').click();
   await expect(page.locator(".course-caption")).toBeVisible();
   await page.goto("./#gallery/double-vote");
-  await lab.command("course-chapters").click();
-  await lab.command("card-find").click();
+  await expect(page.locator('[data-tour="double-vote"]')).toBeVisible();
+  await lab.command("open-in-lab").click();
+  await lab.choose("find");
+  await lab.command("find-begin").click();
   await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
 });
 

@@ -1,10 +1,8 @@
-// Break Raft: the list of cards, their narrated steps, runs found by search, and the comparison with correct Raft.
+// Break Raft: the list of cards, their narrated steps, and the comparison with correct Raft.
 import { compare, NAMES, written } from "./cards.ts";
-import { expect, findingsInBothThemes, long, longAlone, test, travel, type Lab } from "./lab.ts";
+import { expect, findingsInBothThemes, long, test, travel, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
-/** The longest that a user should wait for a card's run. */
-const SECONDS_MAX = 20;
 
 const list = (lab: Lab) => lab.page.locator('[data-dialog="gallery"]');
 const card = (lab: Lab) => lab.page.locator('[data-dialog="card"]');
@@ -15,8 +13,6 @@ async function at(lab: Lab, hash: string): Promise<void> {
   await lab.page.goto(`./#${hash}`);
   await expect(lab.nodes().first()).toBeVisible();
 }
-
-const SEARCHED = NAMES.filter((name) => written(name, "no-search").length === 0);
 
 /** Opens the text of a card while its run is shown. */
 async function read(lab: Lab): Promise<void> {
@@ -111,30 +107,6 @@ test("a newcomer can open the gallery", async ({ lab, page }) => {
   await expect(list(lab).locator("[data-card]").first()).toBeVisible();
 });
 
-/** Searches for a card's run, which must be offered within `timeout` milliseconds, and opens it. */
-async function searchAndOpen(lab: Lab, name: string, timeout: number): Promise<void> {
-  await at(lab, `gallery/${name}`);
-  await read(lab);
-  const begun = Date.now();
-  await lab.command("card-find").click();
-  const passed = () => ((Date.now() - begun) / 1_000).toFixed(1);
-  await expect(lab.command("card-open")).toBeVisible({ timeout });
-  const first = passed();
-  await expect(card(lab).locator('[data-find="found"]')).toBeVisible({ timeout: 45_000 });
-  console.log(`    ${name}: found after ${first} s, as short as it gets after ${passed()} s`);
-  await lab.command("card-open").click();
-  await expect(lab.page.locator('[data-laws-broken]:not([data-laws-broken="0"])').first()).toBeVisible();
-}
-
-test("a search finds a card's run", { tag: "@alone" }, async ({ lab }) => {
-  test.slow();
-  await searchAndOpen(lab, "forgotten-vote", test.info().timeout);
-});
-
-// The time limit holds only if the search's worker has a core to itself.
-for (const name of SEARCHED)
-  test(`a search finds a run within ${SECONDS_MAX} s: ${name}`, longAlone, ({ lab }) => searchAndOpen(lab, name, SECONDS_MAX * 1_000));
-
 test("a card takes a bet, shows the loss, repeats it with the rule on, and ends at the list", async ({ lab, page }) => {
   await at(lab, "gallery/wiped-disk");
   for (const stop of ["rule", "commit", "fault"]) {
@@ -201,12 +173,8 @@ test("the line above a card covers nothing, and names the card's invariant once 
   await expect(line).toHaveText("Invariant broken: Election Safety", { timeout: 30_000 });
 });
 
-test("a card explains why it has no search, and compares its run with correct Raft", async ({ lab, page }) => {
+test("a card compares its run with correct Raft", async ({ lab, page }) => {
   await at(lab, "gallery/figure-8");
-  await read(lab);
-  await expect(card(lab)).toContainText(written("figure-8", "no-search")[0]!);
-  await expect(lab.command("card-find")).toHaveCount(0);
-  await page.keyboard.press("Escape");
   await compare(lab);
   await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(3);
   await expect(page.locator(".difference dd").first()).toBeVisible();

@@ -6,15 +6,7 @@ import { letFramesPass } from "./waits.ts";
 const dialog = (lab: Lab) => lab.page.locator('[data-dialog="find"]');
 const state = (lab: Lab) => dialog(lab).locator("[data-find]");
 
-async function seek(lab: Lab, goal: string, rule = ""): Promise<void> {
-  if (rule) {
-    await lab.panel("rules");
-    const head = lab.page.locator('[data-rule="vote"] .rule-head');
-    await lab.pause();
-    if ((await head.getAttribute("aria-expanded")) === "false") await head.click();
-    await lab.page.locator('[data-switches="vote"] summary').click();
-    await lab.page.locator(`[data-switch="${rule}"] label`).click();
-  }
+async function seek(lab: Lab, goal: string): Promise<void> {
   await lab.page.locator("body").press("/");
   await expect(dialog(lab)).toBeVisible();
   await chooseOption(dialog(lab).locator('[data-field="goal"]'), goal);
@@ -44,19 +36,6 @@ test("a search finds a split vote, shortens the run and opens it at that event",
   await expect(page.locator("[data-notice]")).toContainText("under Branches");
   await lab.command("previous-branch").click();
   await expect(page.locator("[data-seed]")).toHaveText("7");
-});
-
-test("a search with a disabled rule finds a broken law, and the page names both", longAlone, async ({ lab, page }) => {
-  await lab.open({ speed: "1" });
-  await seek(lab, "any-law", "vote_checks_log");
-  await expect(state(lab)).toHaveAttribute("data-find", "found", { timeout: 50_000 });
-  await lab.command("find-open").click();
-  await expect(page.locator('[data-dialog="strip"]')).toContainText(/^Your Raft (loses|applies).*Switched off: a node votes only/);
-  await page.keyboard.press("Escape");
-  await expect(page.locator(".rule-off")).toContainText("a node votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1)");
-  await lab.command("tab-laws").click();
-  await expect(page.locator('[data-law][data-state="broken"]').first()).toBeVisible();
-  await expect(page.locator('[data-rule-off="vote_checks_log"]')).toBeVisible();
 });
 
 test("searching again finds a different run", longAlone, async ({ lab }) => {

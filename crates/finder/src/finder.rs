@@ -1,7 +1,7 @@
 //! Finds a run that meets a goal, then shrinks it, in small steps. The caller decides when to stop.
 
 use crate::messages::{EditRequest, Report, SearchRequest, Stage};
-use raft_sim::edits::{EditSearch, Harm, SwitchSearch};
+use raft_sim::edits::EditSearch;
 use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
@@ -18,8 +18,6 @@ pub struct Finder {
     phase: Phase,
     tried: u64,
     events: u64,
-    /// The runs and events of the search for harm, once the other search has taken over.
-    earlier: (u64, u64),
     number: u64,
     actions_before: usize,
     /// The smallest run so far, and the event that meets the goal.
@@ -29,8 +27,6 @@ pub struct Finder {
 }
 
 enum Phase {
-    /// A short search for harm that a person can see, and the search that follows if there is none.
-    Switches(Box<SwitchSearch>, Option<Box<Search>>),
     Search(Box<Search>),
     Shrink(Box<Shrink>),
     /// This search shrinks its finds itself.
@@ -51,18 +47,12 @@ impl Finder {
             .split_whitespace()
             .map(|name| Mutant::named(name).ok_or(name));
         let rules: Vec<_> = rules.collect::<Result<_, _>>()?;
-        let wants_harm = goal == Goal::AnyLaw && !rules.is_empty();
-        let harm = wants_harm.then(|| SwitchSearch::new(&rules, first, SwitchSearch::EVENTS));
         let search = Search::new(goal, first..u64::MAX, FaultRun::LENGTH)
             .with_profiles(FaultProfile::swarm)
             .with(move |settings| rules.iter().for_each(|rule| rule.switch_off(settings)));
-        let phase = match harm {
-            Some(harm) => Phase::Switches(Box::new(harm), Some(Box::new(search))),
-            None => Phase::Search(Box::new(search)),
-        };
         Ok(Self {
             number: first,
-            ..Self::starting_with(goal, phase)
+            ..Self::starting_with(goal, Phase::Search(Box::new(search)))
         })
     }
 
@@ -79,7 +69,6 @@ impl Finder {
             phase,
             tried: 0,
             events: 0,
-            earlier: (0, 0),
             number: 0,
             actions_before: 0,
             best: None,
@@ -90,26 +79,10 @@ impl Finder {
     /// Simulates about `events_max` events. Returns whether there is more to do.
     pub fn step(&mut self, events_max: u64) -> bool {
         match &mut self.phase {
-            Phase::Switches(search, next) => {
-                let (until, mut goes_on) = (search.events() + events_max, true);
-                while goes_on && search.events() < until {
-                    goes_on = search.step();
-                }
-                (self.tried, self.events) = (search.runs(), search.events());
-                if !goes_on {
-                    self.earlier = (self.tried, self.events);
-                    self.actions_before = search.actions_before().unwrap_or_default();
-                    self.best = search
-                        .recording()
-                        .and_then(|run| Some((run.clone(), Harm::of(run)?.2)));
-                    let next = next.take().filter(|_| self.best.is_none());
-                    self.phase = next.map_or(Phase::Over(Stage::Done), Phase::Search);
-                }
-            }
             Phase::Search(search) => {
                 let step = search.step(events_max);
-                self.tried = self.earlier.0 + search.tried();
-                self.events = self.earlier.1 + search.events();
+                self.tried = search.tried();
+                self.events = search.events();
                 match step {
                     SearchProgress::Searching => {}
                     SearchProgress::Found(found) => self.start_shrinking(*found),
@@ -167,7 +140,7 @@ impl Finder {
         let to_u32 = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
         let mut report = Report {
             stage: match &self.phase {
-                Phase::Switches(..) | Phase::Search(_) | Phase::Edits(_) => Stage::Searching,
+                Phase::Search(_) | Phase::Edits(_) => Stage::Searching,
                 Phase::Shrink(_) => Stage::Shrinking,
                 Phase::Over(stage) => *stage,
             },
@@ -235,24 +208,6 @@ mod tests {
             EventId(report.event.parse().unwrap()),
             Invariant::LeaderCompleteness
         )));
-    }
-
-    #[test]
-    fn search_for_any_violation_ends_at_the_harm_of_a_switch() {
-        let first = run(&request("any-law", "commit_needs_majority", "0"));
-        let recording = Recording::from_json(first.recording.as_ref().unwrap()).unwrap();
-        let (_, at, event) = Harm::of(&recording).unwrap();
-        assert_eq!(
-            (first.stage, first.event(), at),
-            (Stage::Done, Some(event), recording.end.at)
-        );
-        assert!(first.actions <= first.actions_before, "{first:?}");
-        let second = run(&request(
-            "any-law",
-            "commit_needs_majority",
-            &next_run_number(&first.number),
-        ));
-        assert_ne!(first.recording, second.recording);
     }
 
     #[test]

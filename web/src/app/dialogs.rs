@@ -19,7 +19,6 @@ use crate::features::settings::state as settings;
 use crate::features::share::moments;
 use crate::features::share::texts as share_texts;
 use crate::features::share::view::share;
-use crate::features::strip::state as strip;
 use crate::features::tour::chapters::chapters;
 use crate::features::tour::glossary::glossary;
 use crate::features::tour::lesson::errors_view;
@@ -48,13 +47,9 @@ impl App {
             Overlay::Find => {
                 let onopen = link.batch_callback(|(recording, event)| {
                     let open = Request::OpenRun(Box::new(recording), Some(event));
-                    vec![
-                        Msg::Request(Request::ShowAll),
-                        Msg::Request(open),
-                        Msg::Strip(strip::Msg::Found),
-                    ]
+                    vec![Msg::Request(Request::ShowAll), Msg::Request(open)]
                 });
-                html! { <Find search={self.panels.search.clone()} deviations={self.shown.invariants.deviations.clone()} {onclose} {onopen} /> }
+                html! { <Find search={self.panels.search.clone()} has_other_rules={!self.shown.invariants.deviations.is_empty()} {onclose} {onopen} /> }
             }
             Overlay::Share => share(
                 page,

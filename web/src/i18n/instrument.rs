@@ -113,12 +113,12 @@ pub const SWITCH_ON: Text = Text::new("Switch it on", "Einschalten");
 // ---- search for runs ----
 
 pub const FIND_HELP: Text = Text::new(
-    "The search runs clusters with random faults until one reaches your goal, then removes every action that is not needed for it. Switches that are off under Rules are off in the search, too.",
-    "Die Suche lässt Cluster mit zufälligen Fehlern laufen, bis einer dein Ziel erreicht, und streicht dann jede Aktion, die dafür nicht nötig ist. Schalter, die unter „Regeln“ aus sind, sind es auch in der Suche.",
+    "The search runs clusters with random faults until one reaches your goal, then removes every action that is not needed for it.",
+    "Die Suche lässt Cluster mit zufälligen Fehlern laufen, bis einer dein Ziel erreicht, und streicht dann jede Aktion, die dafür nicht nötig ist.",
 );
-pub const FIND_IGNORES_EDITS: Text = Text::new(
-    "This search ignores the rules that you have rewritten. Test those under Rules.",
-    "Diese Suche ignoriert deine umgeschriebenen Regeln. Teste sie unter „Regeln“.",
+pub const FIND_USES_PAPER: Text = Text::new(
+    "This search uses correct Raft, without your rules and switches. Test those under Rules.",
+    "Diese Suche nimmt korrektes Raft, ohne deine Regeln und Schalter. Teste sie unter „Regeln“.",
 );
 pub const FIND_GOAL: Text = Text::new("Goal", "Ziel");
 pub const SITUATIONS: Text = Text::new("Situations", "Situationen");

@@ -1,9 +1,8 @@
-//! A run that shows the harm of rewritten rules or of a switch. It waits at each panel of its strip, and ends at the harm.
+//! A run that shows the harm of rewritten rules. It waits at each panel of its strip, and ends at the harm.
 
 #[cfg(test)]
 mod tests;
 
-use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::history::History;
 use crate::i18n::language;
@@ -32,18 +31,14 @@ pub struct Rewritten {
 
 impl Rewritten {
     /// Judges the run that has just come into sight, which may be from a link. It is told in this way if it begins with
-    /// an edit, or if a switch is off and it ends at the harm. A run that the user changes on the way stays free play.
+    /// an edit. A run that the user changes on the way stays free play.
     pub(crate) fn judge(&mut self, run: &Run) {
         let begins_with_edit = (run.actions().first())
             .is_some_and(|first| first.stamp.at == Instant::ZERO && is_edit(&first.action));
-        let has_switch = !Deviations::of(run.cluster()).switches.is_empty();
-        let is_worth_judging = (begins_with_edit || has_switch) && !run.cluster().is_real();
-        let strip = is_worth_judging
+        let is_worth_judging = begins_with_edit && !run.cluster().is_real();
+        self.strip = is_worth_judging
             .then(|| Strip::of_harm(&run.recording()))
-            .flatten();
-        let ends_at_harm = |strip: &Strip| strip.panels.last().is_some_and(|last| last.at == run.end());
-        self.strip = strip
-            .filter(|strip| begins_with_edit || ends_at_harm(strip))
+            .flatten()
             .map(Rc::new);
     }
 

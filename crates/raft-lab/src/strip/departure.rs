@@ -164,7 +164,7 @@ fn with_paper_from(actions: &[Stamped], from: &Departure, is_once: bool) -> Vec<
 
 /// Returns the run with the same actions, but the paper's rules. Each edit is taken back at once instead of left out:
 /// after an edit, leaders also send the paper's empty appends, and the actions name messages by their number.
-pub(super) fn with_paper(recording: &Recording, deviations: &Deviations) -> Option<Recording> {
+pub(super) fn with_paper(recording: &Recording) -> Option<Recording> {
     let mut actions = Vec::new();
     for Stamped { stamp, action } in &recording.actions {
         let undo = match action {
@@ -178,9 +178,7 @@ pub(super) fn with_paper(recording: &Recording, deviations: &Deviations) -> Opti
             });
         }
     }
-    let mut fixed = recording.clone();
-    fixed.settings = deviations.without_switches(fixed.settings);
-    played(&fixed, actions, recording.end)
+    played(recording, actions, recording.end)
 }
 
 /// Returns the run up to its first commit after the other one has got stuck.

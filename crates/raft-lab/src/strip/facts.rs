@@ -2,9 +2,8 @@
 
 use super::logs::held;
 use super::texts::{self, Words};
-use crate::story::entry::is_no_op;
 use raft_sim::edits::{Decision, Harm};
-use raft_sim::{Action, Cluster, Endpoint, EntryText, EntryView, EventId, Index, NodeId, PacketKind, Term};
+use raft_sim::{Action, Cluster, EntryText, EntryView, EventId, Index, NodeId, Term};
 
 /// What to look for.
 pub(super) struct Focus<'a> {
@@ -82,51 +81,6 @@ pub(super) enum Kind {
 impl Kind {
     pub(super) const fn is_action(self) -> bool {
         matches!(self, Self::Fault | Self::Repair)
-    }
-}
-
-/// What a clause says, in no language, so that the facts of two runs can be compared.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Meaning {
-    Stands(NodeId, Term),
-    Votes {
-        voter: NodeId,
-        candidate: NodeId,
-        is_second: bool,
-    },
-    Refuses {
-        voter: NodeId,
-        candidate: NodeId,
-    },
-    Wins(NodeId, Term, Vec<NodeId>),
-    /// The node that acts and the one whose log it is. Only no-ops differ by their term.
-    Entry(EntryVerb, [NodeId; 2], EntryText, Option<Term>),
-    CommitsUpTo(NodeId, Index),
-    Confirms(NodeId),
-    ArrivesLate(Endpoint, Endpoint, PacketKind),
-    /// An action, or the decision of a rewritten rule.
-    Other,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum EntryVerb {
-    Gets,
-    Copies,
-    Brings,
-    Overwrites,
-    Loses,
-    Commits,
-    Applies,
-}
-
-impl Meaning {
-    pub(super) fn of_entry(verb: EntryVerb, nodes: [NodeId; 2], entry: &EntryView) -> Self {
-        Self::Entry(
-            verb,
-            nodes,
-            entry.text.clone(),
-            is_no_op(entry).then_some(entry.id.term),
-        )
     }
 }
 

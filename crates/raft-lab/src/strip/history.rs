@@ -27,7 +27,7 @@ pub struct Answer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The real core gets there in this run.
-    Yes(Recording),
+    Yes(Box<Recording>),
     No {
         /// The same logs in a later term, in which they do occur.
         later: Option<Table>,
@@ -47,7 +47,7 @@ impl Strip {
                 let cells: usize = table.rows().iter().map(|row| row.terms.len()).sum();
                 let shown = PANELS_MAX.min(CELLS_MAX / cells.max(1));
                 let omitted = witness.elections.len().saturating_sub(shown);
-                let verdict = Verdict::Yes(witness.run.recording());
+                let verdict = Verdict::Yes(Box::new(witness.run.recording()));
                 (verdict, elections(&mut witness, omitted), omitted)
             }
             Occurs::No(reason) => {

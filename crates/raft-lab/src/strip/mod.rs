@@ -17,7 +17,7 @@ mod texts;
 use crate::conditions::deviations::Deviations;
 use crate::i18n::{Language, language};
 use departure::departures;
-use facts::{Fact, Focus};
+use facts::Focus;
 use history::{Answer, Verdict};
 use logs::Logs;
 use raft_sim::edits::{Finding, Harm};
@@ -43,7 +43,7 @@ pub struct Strip {
 pub enum Kind {
     /// The run in sight, leader by leader.
     Summary,
-    /// A run in which rewritten rules or switches do harm.
+    /// A run in which rewritten rules do harm.
     Harm { recording: Recording, harm: Harm },
     /// The actions of such a run, replayed with the paper's rules.
     WithPaper(Recording),
@@ -70,11 +70,10 @@ pub struct Panel {
 
 impl Strip {
     /// Returns the run that the panels are moments of, if it has one of its own.
-    pub const fn recording(&self) -> Option<&Recording> {
+    pub fn recording(&self) -> Option<&Recording> {
         match &self.kind {
-            Kind::Harm { recording, .. }
-            | Kind::WithPaper(recording)
-            | Kind::Table(Answer {
+            Kind::Harm { recording, .. } | Kind::WithPaper(recording) => Some(recording),
+            Kind::Table(Answer {
                 verdict: Verdict::Yes(recording),
                 ..
             }) => Some(recording),
@@ -96,21 +95,21 @@ impl Strip {
         }
     }
 
-    /// Explains the harm that rewritten rules or switches do in a run. Returns `None` if they do none.
+    /// Explains the harm that rewritten rules do in a run. Returns `None` if they do none.
     pub fn of_harm(recording: &Recording) -> Option<Self> {
         let (deviations, departures, beginning) = departures(recording)?;
-        let (harm, last) = harm_of(&beginning, &deviations)?;
-        let fixed = departure::with_paper(&beginning, &deviations)?;
+        // An edit is not blamed while a switch is off.
+        (!deviations.edits.is_empty() && deviations.switches.is_empty()).then_some(())?;
+        let Finding {
+            harm, event: last, ..
+        } = Finding::of(&beginning)?;
+        let fixed = departure::with_paper(&beginning)?;
         // Something else is to blame, such as a wiped disk.
         Harm::of(&fixed).is_none().then_some(())?;
         let mut focus = Focus::on(&harm, last);
         let departures = &departures[..departures.partition_point(|departure| departure.event <= last)];
         focus.turn = departure::decisive(&beginning, departures, &harm);
         let mut facts = scan(recording, &focus)?;
-        if !deviations.switches.is_empty() {
-            focus.last = EventId(u64::MAX);
-            mark_first_difference(&mut facts.list, &scan(&fixed, &focus)?.list);
-        }
         facts.ending = texts::harm_note(&harm);
         let (panels, omitted) = panels::of_facts(recording, facts, &focus)?;
         Some(Self {
@@ -130,7 +129,7 @@ impl Strip {
     pub fn with_paper(&self) -> Option<Self> {
         let (harmed, harm) = (self.recording()?, self.harm()?);
         let (deviations, departures, beginning) = departures(harmed)?;
-        let mut recording = departure::with_paper(&beginning, &deviations)?;
+        let mut recording = departure::with_paper(&beginning)?;
         if let Harm::Stuck { since } = harm {
             recording = departure::until_next_commit(&recording, *since)?;
         }
@@ -176,7 +175,7 @@ impl Strip {
     /// Tells any run: by its harm if it has one, and otherwise by its latest leaders.
     pub fn of(run: &Run) -> Self {
         let deviations = Deviations::of(run.cluster());
-        let may_harm = run.cluster().is_edited() || !deviations.is_empty();
+        let may_harm = run.cluster().is_edited();
         let harmed = may_harm.then(|| Self::of_harm(&run.recording()));
         harmed.flatten().unwrap_or_else(|| {
             let (panels, omitted) = summary::panels(run);
@@ -189,25 +188,5 @@ impl Strip {
                 language: language(),
             }
         })
-    }
-}
-
-/// Returns the harm, and the last event up to it. An edit is not blamed while a switch is off, and the reverse.
-fn harm_of(recording: &Recording, deviations: &Deviations) -> Option<(Harm, EventId)> {
-    match (deviations.edits.is_empty(), deviations.switches.is_empty()) {
-        (false, true) => Finding::of(recording).map(|finding| (finding.harm, finding.event)),
-        (true, false) => Harm::of(recording).map(|(harm, _, event)| (harm, event)),
-        _ => None,
-    }
-}
-
-/// A switch reports no decisions. Its panel is that of the first fact which the replay with the switch on lacks.
-fn mark_first_difference(facts: &mut [Fact], fixed: &[Fact]) {
-    let is_same = |one: &Fact, other: &Fact| one.words.meaning == other.words.meaning;
-    let first = (facts.iter_mut())
-        .find(|fact| !fact.kind.is_action() && !fixed.iter().any(|other| is_same(fact, other)));
-    if let Some(fact) = first {
-        fact.frame = Some(texts::SWITCH_MATTERS.now());
-        fact.note += &texts::not_with_switch(&fact.words);
     }
 }

@@ -174,31 +174,26 @@ fn strips_of_scripted_edits_are_true() {
 }
 
 #[test]
-fn strips_of_runs_with_a_switch_off_are_true() {
+fn summaries_of_runs_with_a_switch_off_are_true_and_name_their_violation() {
     let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../raft-sim/tests/runs");
-    let mut harms = 0;
     for file in std::fs::read_dir(directory).unwrap() {
         let recording =
             Recording::from_json(&std::fs::read_to_string(file.unwrap().path()).unwrap()).unwrap();
-        let strip = Strip::of(&played(&recording));
-        if strip.harm().is_some() {
-            assert_true(&strip);
-            assert!(
-                strip.panels.iter().any(|panel| panel.frame.is_some()),
-                "{:?}",
-                strip.rules
-            );
-            harms += 1;
-        } else {
-            assert_eq!(
-                false_claims(&strip, &recording, None),
-                [""; 0],
-                "{:?}",
-                strip.rules
-            );
-        }
+        let run = played(&recording);
+        let strip = Strip::of(&run);
+        assert_eq!(
+            false_claims(&strip, &recording, None),
+            [""; 0],
+            "{:?}",
+            strip.rules
+        );
+        assert_eq!(
+            strip.title.contains("violates"),
+            !run.timeline().broken.is_empty(),
+            "{}",
+            strip.title
+        );
     }
-    assert!(harms >= 3, "{harms}");
 }
 
 fn played(recording: &Recording) -> Run {

@@ -1,6 +1,6 @@
 //! The sentences of a strip.
 
-use super::facts::{EntryVerb, Fact, Meaning};
+use super::facts::Fact;
 use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::i18n::{self, Text, language};
@@ -15,7 +15,6 @@ use raft_sim::{
 
 pub(super) const YOURS_DIFFERS: Text = Text::new("your rule differs", "deine Regel weicht ab");
 pub(super) const PAPER_DIFFERS: Text = Text::new("the runs part here", "hier trennen sich die Läufe");
-pub(super) const SWITCH_MATTERS: Text = Text::new("the switch matters", "der Schalter zählt");
 pub(super) const STOPPED: Text = Text::new("stopped", "gestoppt");
 pub(super) const PAUSED: Text = Text::new("paused", "pausiert");
 pub(super) const LEARNER: Text = Text::new("learner", "lernt");
@@ -31,12 +30,10 @@ pub(super) struct Words {
     object: Option<String>,
     /// The name of the entry in it, which becomes "it" if the clause before has the same.
     entry: Option<String>,
-    pub(super) meaning: Meaning,
 }
 
 const fn words(subject: String, says: String) -> Words {
     Words {
-        meaning: Meaning::Other,
         subject,
         says,
         object: None,
@@ -49,11 +46,6 @@ fn of(node: NodeId, says: String) -> Words {
 }
 
 impl Words {
-    fn meaning(mut self, meaning: Meaning) -> Self {
-        self.meaning = meaning;
-        self
-    }
-
     fn about(mut self, entry: String) -> Self {
         self.entry = Some(entry);
         self
@@ -118,7 +110,6 @@ fn entry_name(entry: &EntryView) -> String {
 }
 
 pub(super) fn stands(node: NodeId, term: Term) -> Words {
-    let meaning = Meaning::Stands(node, term);
     of(
         node,
         say!(
@@ -126,15 +117,9 @@ pub(super) fn stands(node: NodeId, term: Term) -> Words {
             "bittet in Term {term} um Stimmen"
         ),
     )
-    .meaning(meaning)
 }
 
 pub(super) fn votes(voter: NodeId, candidate: NodeId, is_second: bool) -> Words {
-    let meaning = Meaning::Votes {
-        voter,
-        candidate,
-        is_second,
-    };
     let says = match is_second {
         true => say!(
             "gives a second vote in this term to ",
@@ -142,14 +127,11 @@ pub(super) fn votes(voter: NodeId, candidate: NodeId, is_second: bool) -> Words 
         ),
         false => say!("votes for ", "stimmt für "),
     };
-    of(voter, says).with(name(candidate)).meaning(meaning)
+    of(voter, says).with(name(candidate))
 }
 
 pub(super) fn refuses(voter: NodeId, candidate: NodeId) -> Words {
-    let meaning = Meaning::Refuses { voter, candidate };
-    of(voter, say!("does not vote for ", "stimmt nicht für "))
-        .with(name(candidate))
-        .meaning(meaning)
+    of(voter, say!("does not vote for ", "stimmt nicht für ")).with(name(candidate))
 }
 
 pub(super) fn refuses_by_paper(voter: NodeId, candidate: NodeId) -> String {
@@ -162,7 +144,6 @@ pub(super) fn refuses_by_paper(voter: NodeId, candidate: NodeId) -> String {
 
 /// `voters` are the others whose votes it has counted, if they are known.
 pub(super) fn wins(leader: NodeId, term: Term, voters: Option<&[NodeId]>) -> Words {
-    let meaning = Meaning::Wins(leader, term, voters.unwrap_or_default().to_vec());
     let list = and(language(), &names(voters.unwrap_or_default()));
     let says = match voters {
         None => say!("wins term {term}", "gewinnt Term {term}"),
@@ -176,7 +157,7 @@ pub(super) fn wins(leader: NodeId, term: Term, voters: Option<&[NodeId]>) -> Wor
             "gewinnt Term {term} mit den Stimmen von {list}"
         ),
     };
-    of(leader, says).meaning(meaning)
+    of(leader, says)
 }
 
 pub(super) fn wins_with_count(leader: NodeId, term: Term, voters: &[NodeId], nodes: u32) -> Words {
@@ -193,51 +174,39 @@ pub(super) fn no_leader() -> Words {
 }
 
 pub(super) fn gets(leader: NodeId, entry: &EntryView) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Gets, [leader, leader], entry);
     of(leader, say!("gets ", "erhält "))
         .with(entry_name(entry))
         .about(entry_name(entry))
-        .meaning(meaning)
 }
 
 pub(super) fn copies(leader: NodeId, entry: &EntryView, follower: NodeId) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Copies, [leader, follower], entry);
     let entry = entry_name(entry);
     of(leader, say!("copies {entry} to ", "kopiert {entry} zu "))
         .with(name(follower))
         .about(entry)
-        .meaning(meaning)
 }
 
 /// The sender of an append need not have its entries any more.
 pub(super) fn brings(sender: NodeId, entry: &EntryView, follower: NodeId) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Brings, [sender, follower], entry);
     let (sender, entry) = (name(sender), entry_name(entry));
     let append = say!(
         "an earlier append from {sender}",
         "eine frühere Append-Nachricht von {sender}"
     );
-    words(append, say!("brings {entry} to ", "bringt {entry} zu "))
-        .with(name(follower))
-        .meaning(meaning)
+    words(append, say!("brings {entry} to ", "bringt {entry} zu ")).with(name(follower))
 }
 
 pub(super) fn overwrites(leader: NodeId, entry: &EntryView, node: NodeId) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Overwrites, [leader, node], entry);
     let entry = entry_name(entry);
     of(
         leader,
         say!("overwrites {entry} on ", "überschreibt {entry} auf "),
     )
     .with(name(node))
-    .meaning(meaning)
 }
 
 pub(super) fn loses(node: NodeId, entry: &EntryView) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Loses, [node, node], entry);
-    of(node, say!("loses ", "verliert "))
-        .with(entry_name(entry))
-        .meaning(meaning)
+    of(node, say!("loses ", "verliert ")).with(entry_name(entry))
 }
 
 pub(super) fn was_unsaved(node: NodeId) -> String {
@@ -257,24 +226,19 @@ pub(super) fn counts_lost_copies(leader: NodeId, count: u32) -> String {
 }
 
 pub(super) fn commits(leader: NodeId, entry: &EntryView) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Commits, [leader, leader], entry);
     of(leader, say!("commits ", "committet "))
         .with(entry_name(entry))
         .about(entry_name(entry))
-        .meaning(meaning)
 }
 
 pub(super) fn commits_up_to(leader: NodeId, index: Index) -> Words {
-    let meaning = Meaning::CommitsUpTo(leader, index);
     of(
         leader,
         say!("commits up to entry {index}", "committet bis Eintrag {index}"),
     )
-    .meaning(meaning)
 }
 
 pub(super) fn applies(node: NodeId, entry: &EntryView) -> Words {
-    let meaning = Meaning::of_entry(EntryVerb::Applies, [node, node], entry);
     let (index, entry) = (entry.id.index, entry_name(entry));
     of(
         node,
@@ -284,12 +248,10 @@ pub(super) fn applies(node: NodeId, entry: &EntryView) -> Words {
         ),
     )
     .about(entry)
-    .meaning(meaning)
 }
 
 pub(super) fn confirms(node: NodeId) -> Words {
-    let meaning = Meaning::Confirms(node);
-    of(node, say!("confirms it to the client", "bestätigt es dem Client")).meaning(meaning)
+    of(node, say!("confirms it to the client", "bestätigt es dem Client"))
 }
 
 pub(super) fn decides(node: NodeId, decision: &Decision) -> Words {
@@ -312,12 +274,10 @@ fn message(packet: &Packet) -> Option<String> {
 }
 
 pub(super) fn arrives_late(packet: &Packet) -> Words {
-    let meaning = Meaning::ArrivesLate(packet.name.from, packet.name.to, packet.kind);
     words(
         message(packet).unwrap_or_default(),
         say!("arrives late", "kommt verspätet an"),
     )
-    .meaning(meaning)
 }
 
 /// A message is named by its kind if the journal still has it.
@@ -489,19 +449,6 @@ pub(super) fn repeats(count: usize) -> String {
     }
 }
 
-pub(super) fn not_with_switch(words: &Words) -> String {
-    let clause = format!(
-        "{} {}{}",
-        words.subject,
-        words.says,
-        words.object.as_deref().unwrap_or_default()
-    );
-    say!(
-        "The step “{clause}” does not happen with the switch on. ",
-        "Den Schritt „{clause}“ gibt es mit eingeschaltetem Schalter nicht. "
-    )
-}
-
 pub(super) fn harm_title(harm: &Harm) -> String {
     let verdict = story::verdict(language(), harm);
     match harm {
@@ -597,9 +544,6 @@ pub(super) fn papers_rules(deviations: &Deviations) -> Vec<String> {
             story::rule_title(language(), edit.rule()),
             edit.rule().paper_text()
         ));
-    }
-    for switch in &deviations.switches {
-        rules.push(with_capital(i18n::rule_description(switch)));
     }
     rules
 }

@@ -1,16 +1,13 @@
 //! The switches that belong to a rule. Each turns off one line of the core, a disk, a state machine or the client.
 
-use crate::features::command_button::CommandButton;
 use crate::features::page::Page;
-use crate::features::request::Request;
 use crate::features::rules::state::Msg;
 use crate::features::rules::texts;
 use crate::i18n;
 use crate::ui::widgets::Switch;
 use raft_lab::actions::rules::can_change_rules;
-use raft_lab::command::Command;
 use raft_lab::format::with_capital;
-use raft_lab::story::rules::switches::rule_of;
+use raft_lab::story::rules::switches::{card_of, rule_of};
 use raft_sim::edits::RuleName;
 use raft_sim::mutants::Mutant;
 use yew::prelude::*;
@@ -22,9 +19,11 @@ pub(super) fn switches(page: &Page, rule: Option<RuleName>, send: &Callback<Msg>
     if !can_change_rules(page.lab) || cluster.edits().next().is_some() {
         return Html::default();
     }
+    // A link may have any switch off.
+    let is_offered = |switch: &Mutant| card_of(switch).is_some() || switch.is_off_in(cluster.settings());
     let listed = Mutant::ALL
         .iter()
-        .filter(|switch| rule_of(switch) == rule && switch.equivalent.is_none());
+        .filter(|switch| rule_of(switch) == rule && is_offered(switch));
     let rows: Vec<_> = listed
         .map(|switch| (switch, !switch.is_off_in(cluster.settings())))
         .collect();
@@ -37,7 +36,7 @@ pub(super) fn switches(page: &Page, rule: Option<RuleName>, send: &Callback<Msg>
                 <div data-switch={switch.name}>
                     <Switch name="rule-switch" label={with_capital(i18n::rule_description(switch))} help={i18n::section(switch.section)} {on}
                             onchange={send.reform(move |on| Msg::Switch(switch, on))} />
-                    if !on { <CommandButton command={Command::Find} facts={page.facts} onclick={page.on(Request::Command)} /> }
+                    if let Some(card) = card_of(switch) { <a data-command="switch-card" href={format!("#gallery/{card}")}>{ texts::WHAT_BREAKS.now() }</a> }
                 </div>
             }) }
         </details>

@@ -58,6 +58,7 @@ pub(super) const NO_PROOF: Text = Text::new(
     "None had a lost write, two leaders in a term, different entries applied, or a majority that stopped committing. That is no proof.",
     "Keiner hatte einen verlorenen Schreibzugriff, zwei Leader in einem Term, verschiedene angewendete Einträge oder eine Mehrheit, die nichts mehr committet. Ein Beweis ist das nicht.",
 );
+pub(super) const WHAT_BREAKS: Text = Text::new("What breaks without it?", "Was geht ohne sie kaputt?");
 pub(super) const SWITCHES_HELP: Text = Text::new(
     "A switch replays this run without one safeguard. The old run is kept as a branch.",
     "Ein Schalter spielt diesen Lauf ohne eine Sicherung noch einmal ab. Der alte Lauf bleibt als Zweig erhalten.",
@@ -146,6 +147,7 @@ pub(super) fn size(settings: &Settings, actions: usize) -> String {
 
 pub(super) fn switches(has_rule: bool, count: usize, off: usize) -> String {
     let all = match has_rule {
+        true if count == 1 => say!("1 switch", "1 Schalter"),
         true => say!("{count} switches", "{count} Schalter"),
         false => say!("{count} other switches", "{count} weitere Schalter"),
     };

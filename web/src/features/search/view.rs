@@ -2,12 +2,10 @@
 //!
 //! The dialog has its own state, so that a progress report does not render the whole page again.
 
-use crate::features::invariants::view::rule_off;
 use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n;
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
-use raft_lab::conditions::deviations::Deviations;
 use raft_sim::goal::Goal;
 use raft_sim::{EventId, Recording};
 use raftarium_finder::SearchRequest;
@@ -30,8 +28,8 @@ impl PartialEq for Search {
 #[derive(Properties, PartialEq)]
 pub struct FindProps {
     pub search: Search,
-    /// Those of the lab. The search takes the switches, and says that it leaves out the edits.
-    pub deviations: Deviations,
+    /// True if the lab has rewritten rules or switches, which the search leaves out.
+    pub has_other_rules: bool,
     /// Called with the run to open, and with the event at which to open it.
     pub onopen: Callback<(Recording, EventId)>,
     pub onclose: Callback<()>,
@@ -61,31 +59,14 @@ impl Component for Find {
     type Properties = FindProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let rule = ctx
-            .props()
-            .deviations
-            .switches
-            .iter()
-            .map(|switch| switch.name)
-            .collect::<Vec<_>>()
-            .join(" ");
-        // Who has turned a switch off wants to see what fails without it.
-        let goal = if rule.is_empty() {
-            Goal::SplitVote
-        } else {
-            Goal::AnyLaw
-        }
-        .to_string();
-        let last = ctx
-            .props()
-            .search
-            .0
-            .borrow()
-            .clone()
-            .filter(|last| last.rule == rule);
-        let first = "0".to_owned();
+        let first = || SearchRequest {
+            goal: Goal::SplitVote.to_string(),
+            rule: String::new(),
+            first: "0".to_owned(),
+        };
+        let last = ctx.props().search.0.borrow().clone();
         Self {
-            task: SearchTask::new(last.unwrap_or(SearchRequest { goal, rule, first })),
+            task: SearchTask::new(last.unwrap_or_else(first)),
         }
     }
 
@@ -123,8 +104,7 @@ impl Component for Find {
             <Dialog name="find" title={Command::Find.label().now()} onclose={ctx.props().onclose.clone()}>
                 <p class="quiet">{ i18n::FIND_HELP.now() }</p>
                 { field("goal", i18n::FIND_GOAL.now(), running, &link.callback(Msg::Goal), self.goals()) }
-                if !ctx.props().deviations.edits.is_empty() { <p class="rule-off-row">{ i18n::FIND_IGNORES_EDITS.now() }</p> }
-                { for ctx.props().deviations.switches.iter().map(|switch| html! { <p class="rule-off-row">{ rule_off(switch, None) }</p> }) }
+                if ctx.props().has_other_rules { <p class="rule-off-row">{ i18n::FIND_USES_PAPER.now() }</p> }
                 { self.task.view() }
                 <div class="actions">
                     if found {

@@ -29,8 +29,6 @@ pub enum Msg {
     Larger,
     /// Go to the moment of the panel at this position.
     GoTo(usize),
-    /// A search has opened its run. If a switch makes it fail, show why.
-    Found,
 }
 
 #[derive(Default)]
@@ -78,10 +76,7 @@ impl StripPage {
 
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         match (msg, self.shown()) {
-            (Msg::Found, _) if !runs.is_loading() && lab.cluster().violations().next().is_some() => {
-                Request::ShowPage(FullPage::Strip(StripOf::Run)).into()
-            }
-            (Msg::Found, _) | (_, None) => Reply::NOTHING,
+            (_, None) => Reply::NOTHING,
             (Msg::Watch, Some(strip)) => {
                 runs.open_strip(strip, lab);
                 Reply::from(Request::RevealStage).and(Request::Play(true))

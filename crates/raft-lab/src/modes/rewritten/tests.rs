@@ -3,6 +3,7 @@
 use super::*;
 use crate::Lab;
 use crate::actions::rules::{edits_to_test, rewrite, set_switch};
+use crate::conditions::deviations::Deviations;
 use crate::playback::clock::Speed;
 use crate::story::rules::prepared::PREPARED_EDITS;
 use raft_sim::edits::{EditSearch, Expression, RuleName};

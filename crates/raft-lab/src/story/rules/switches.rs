@@ -1,54 +1,72 @@
-//! The rule of figure 2 under which each switch is listed.
+//! The switches that the page offers. Each has a card in Break Raft, which shows what it breaks.
 
 use raft_sim::edits::RuleName;
 use raft_sim::mutants::Mutant;
 
-const fn names_under(rule: RuleName) -> &'static str {
-    match rule {
-        RuleName::NewTerm => {
-            "vote_kept_at_step_down vote_cleared_in_new_term term_is_persisted leader_yields_to_later_term \
-             later_term_in_replies_is_taken_over"
-        }
-        RuleName::Vote => {
-            "one_vote_per_term vote_is_persisted vote_checks_log log_compared_by_term log_compared_by_index \
-             votes_are_loyal pre_votes_are_loyal"
-        }
-        RuleName::Win => {
-            "campaign_begins_a_term candidate_counts_itself votes_are_of_own_term votes_counted_once \
-             election_needs_majority vote_requests_wait_for_disk leader_waits_for_own_vote"
-        }
-        RuleName::Accept => {
-            "stale_appends_refused append_checks_previous_term acknowledges_what_matched replies_wait_for_disk \
-             entries_are_persisted"
-        }
-        RuleName::Delete => "truncates_only_on_conflict truncates_conflicts truncation_decides_nothing",
-        RuleName::Commit => {
-            "leader_appends_blank stale_append_replies_ignored refusals_are_no_acknowledgements match_starts_at_zero \
-             heartbeat_raises_no_match commit_only_own_term commit_needs_majority own_entries_count_when_durable \
-             commit_never_falls"
-        }
-        _ => {
-            "commit_starts_at_snapshot commit_capped_at_match heartbeat_capped_at_match verified_anew_for_each_leader"
-        }
-    }
+/// The switch, its card, and the rule of figure 2 under which it is listed. The cards themselves load later.
+#[rustfmt::skip]
+const OFFERED: &[(&str, &str, Option<RuleName>)] = &[
+    ("one_vote_per_term", "double-vote", Some(RuleName::Vote)),
+    ("election_needs_majority", "half-is-enough", Some(RuleName::Win)),
+    ("timeouts_are_random", "equal-timeouts", None),
+    ("vote_checks_log", "stale-candidate", Some(RuleName::Vote)),
+    ("log_compared_by_term", "longest-log", Some(RuleName::Vote)),
+    ("vote_kept_at_step_down", "cleared-vote", Some(RuleName::NewTerm)),
+    ("apply_waits_for_commit", "early-apply", None),
+    ("truncates_conflicts", "kept-conflict", Some(RuleName::Delete)),
+    ("append_checks_previous_term", "no-previous", Some(RuleName::Accept)),
+    ("truncates_only_on_conflict", "cut-too-much", Some(RuleName::Delete)),
+    ("commit_capped_at_match", "commit-unverified", Some(RuleName::Follow)),
+    ("leader_appends_blank", "no-start-entry", Some(RuleName::Commit)),
+    ("acknowledges_what_matched", "confirms-too-much", Some(RuleName::Accept)),
+    ("commit_only_own_term", "figure-8", Some(RuleName::Commit)),
+    ("votes_are_of_own_term", "late-vote", Some(RuleName::Win)),
+    ("stale_appends_refused", "old-leader", Some(RuleName::Accept)),
+    ("stale_append_replies_ignored", "late-confirmation", Some(RuleName::Commit)),
+    ("vote_is_persisted", "forgotten-vote", Some(RuleName::Vote)),
+    ("replies_wait_for_disk", "reply-too-early", Some(RuleName::Accept)),
+    ("flushed_before_done", "lying-disk", None),
+    ("reads_ask_a_majority", "stale-read", None),
+    ("commands_done_once", "retry-twice", None),
+    ("lease_minds_drift", "lease-and-drift", None),
+    ("older_snapshot_refused", "old-snapshot", None),
+    ("snapshot_keeps_matching_tail", "snapshot-drops-tail", None),
+    ("votes_are_loyal", "removed-node", Some(RuleName::Vote)),
+    ("voters_change_jointly", "no-joint", None),
+    ("joint_needs_both_majorities", "one-majority", None),
+    ("change_waits_for_own_term", "single-server-bug", None),
+];
+
+fn row(switch: &Mutant) -> Option<(&'static str, Option<RuleName>)> {
+    let (_, card, rule) = OFFERED.iter().find(|(name, ..)| *name == switch.name)?;
+    Some((card, *rule))
 }
 
-/// Returns the rule that a switch belongs to. `None` for those about reads, members, snapshots and so on.
+pub fn card_of(switch: &Mutant) -> Option<&'static str> {
+    row(switch).map(|(card, _)| card)
+}
+
+/// Returns `None` for a switch about reads, members, snapshots and so on, and for one without a card.
 pub fn rule_of(switch: &Mutant) -> Option<RuleName> {
-    let has_it = |rule: &RuleName| names_under(*rule).split(' ').any(|name| name == switch.name);
-    RuleName::ALL.into_iter().find(has_it)
+    row(switch)?.1
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::modes::card::DisabledRule;
 
     #[test]
-    fn every_listed_name_is_a_switch_of_one_rule() {
-        for rule in RuleName::ALL {
-            for name in names_under(rule).split(' ') {
-                assert_eq!(Mutant::named(name).and_then(rule_of), Some(rule), "{name}");
-            }
+    fn switch_is_offered_if_it_has_a_card() {
+        let cards = crate::modes::card::tests::cards();
+        for switch in Mutant::ALL {
+            let card = cards.iter().find(|card| card.off == DisabledRule::Rule(switch));
+            assert_eq!(
+                card_of(switch),
+                card.map(|card| &card.name[..]),
+                "{}",
+                switch.name
+            );
         }
     }
 }

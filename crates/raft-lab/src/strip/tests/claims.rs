@@ -3,7 +3,6 @@
 use super::judge::Case;
 use crate::story::entry::{is_no_op, short_content};
 use raft_sim::edits::{Decision, Finding, Harm, Name, RuleName};
-use raft_sim::mutants::off_in;
 use raft_sim::raft::{AppendSource, CommitReason, VoteRefusal};
 use raft_sim::{
     Action, EntryView, Event, EventKind, Index, LogId, MessageId, NodeId, Observed, PacketKind, Record, Role,
@@ -78,7 +77,6 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("As entry {n}, {node} has applied .+, and {node} has applied .+", |c| matches!(Harm::of(c.recording), Some((Harm::DifferentEntries { index, applied }, ..)) if index.0 == c.number(1) && c.is(2, applied[0].0) && c.is(3, applied[1].0))),
     ("Even with the paper’s rule at this moment, yours would do harm at a later one", |c| c.recording.replay().unwrap().journal().iter().filter(|record| is_decision(record)).count() > 1),
     ("This repeats: {n} times so far", |c| c.all().filter(|record| is_decision(record)).count() as u64 >= c.number(1)),
-    ("The step “.*” does not happen with the switch on", |c| off_in(&c.recording.settings).next().is_some()),
     ("The client was told that {entry} is done, but {node} has committed a log without it", |c| {
         let leader = c.cluster.node(c.nodes(2)[0]).unwrap();
         c.was_confirmed() && leader.status.role == Role::Leader && c.log(leader.id).all(|entry| name(&entry) != c.words[1])

@@ -20,6 +20,10 @@ impl Sample {
 }
 
 impl Scope for Sample {
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "the other names are terms and indexes"
+    )]
     fn value_of(&self, name: Name) -> Value {
         let below = |end| self.below(name as u64, end);
         match name {
