@@ -44,7 +44,7 @@ pub enum Kind {
     /// The run in sight, leader by leader.
     Summary,
     /// A run in which rewritten rules do harm.
-    Harm { recording: Recording, harm: Harm },
+    Harm { recording: Recording, harm: Box<Harm> },
     /// The actions of such a run, replayed with the paper's rules.
     WithPaper(Recording),
     /// Whether and how a table of logs could arise.
@@ -81,7 +81,7 @@ impl Strip {
         }
     }
 
-    pub const fn harm(&self) -> Option<&Harm> {
+    pub fn harm(&self) -> Option<&Harm> {
         match &self.kind {
             Kind::Harm { harm, .. } => Some(harm),
             _ => None,
@@ -119,7 +119,7 @@ impl Strip {
             omitted,
             kind: Kind::Harm {
                 recording: recording.clone(),
-                harm,
+                harm: Box::new(harm),
             },
             language: language(),
         })
