@@ -3,6 +3,7 @@
 //! Places and colours are those that the browser has computed, so it does not matter how the CSS has written them.
 
 use crate::browser::style;
+use crate::features::share::texts;
 use crate::stage::svg::{add, append, make, set};
 use crate::ui::geometry::push_decimal;
 use crate::ui::widgets::select_all;
@@ -169,15 +170,14 @@ impl Drop for Copier {
     }
 }
 
-/// The page's fonts are not in the file. These are nearly everywhere, and no wider. Office programs try only the first.
 pub(super) fn set_font(text: &Element, is_mono: bool, is_bold: bool) {
     set(
         text,
         "font-family",
         if is_mono {
-            "Courier New, monospace"
+            texts::MONO_FONTS
         } else {
-            "Arial, sans-serif"
+            texts::SANS_FONTS
         },
     );
     set_unless(text, "font-weight", if is_bold { "bold" } else { "" }, "");
@@ -186,7 +186,7 @@ pub(super) fn set_font(text: &Element, is_mono: bool, is_bold: bool) {
 fn is_only_for_page(attribute: &str) -> bool {
     matches!(
         attribute,
-        "class" | "style" | "role" | "tabindex" | "focusable" | "pathLength"
+        "class" | "role" | "tabindex" | "focusable" | "pathLength"
     ) || attribute.starts_with("aria-")
         || attribute.starts_with("data-") && attribute != "data-node"
 }

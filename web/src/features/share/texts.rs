@@ -170,3 +170,8 @@ pub fn link_copied(opens: Text, others: usize) -> String {
         "Link kopiert. {opens}{other_branches_note}"
     )
 }
+
+/// The fonts of a saved picture, which does not contain the page's. These are nearly everywhere, and no wider. Office
+/// programs try only the first of a list.
+pub const SANS_FONTS: &str = "Arial, sans-serif";
+pub const MONO_FONTS: &str = "Courier New, monospace";
