@@ -37,7 +37,7 @@ test("rules", async ({ lab, page }) => {
 });
 
 test("strip", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 1280, height: 620 });
+  await page.setViewportSize({ width: 1280, height: 720 });
   await page.goto("./?seed=2a#rules/commit");
   await page.getByRole("button", { name: "Why not commit entries of older terms, too?" }).click();
   await lab.command("bet-loses-data").click();
