@@ -52,8 +52,9 @@ impl Scope for Sample {
 }
 
 impl Expression {
-    /// If this is true much more often where the paper's rule says no than where it says yes, returns the text of a rule that refuses there. That
-    /// keeps each of the paper's clauses that this one does not cover: a program may refuse in several places.
+    /// If this is true much more often where the paper's rule says no than where it says yes, returns the text of a
+    /// rule that refuses there. That keeps each of the paper's clauses that this one does not cover, because a program
+    /// may refuse in several places.
     #[doc(hidden)]
     #[must_use]
     pub fn as_refusal(&self) -> Option<String> {
@@ -120,7 +121,8 @@ mod tests {
                 " and copies > nodes / 2",
             ),
             (RuleName::Win, "votes <= nodes / 2", ""),
-            (RuleName::NewTerm, "term < currentTerm", ""),
+            (RuleName::NewTerm, "term <= currentTerm", ""),
+            (RuleName::NewTerm, "term < currentTerm", " and term > currentTerm"),
             (RuleName::Delete, "log[index].term == entry.term", ""),
         ] {
             let edit = Expression::from_typed(rule, pasted).unwrap();
