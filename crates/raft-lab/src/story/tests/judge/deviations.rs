@@ -71,6 +71,13 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "[Tt]he paper’s rule would grant the vote: N’s log is at least as up to date", |c| {
         paper(c, Vote, true, |of| (of(Name::LastLogTerm), of(Name::LastLogIndex)) >= (of(Name::MyLastLogTerm), of(Name::MyLastLogIndex)))
     }),
+    (Plain, "[Tt]he paper’s rule would (grant the vote|accept it): N’s term # is not older than term #", |c| {
+        [Vote, Accept].into_iter().any(|rule| paper(c, rule, true, |of| [Name::Term, Name::CurrentTerm].map(of) == [0, 1].map(|at| Some(c.number(at)))))
+    }),
+    (Plain, "[Tt]he paper’s rule would grant the vote: it has voted for no other node in term #", |c| departs(c, |one| {
+        one.by_paper.is_true() && [Value::None, one.inputs.get(Name::CandidateId)].contains(&one.inputs.get(Name::VotedFor))
+    })),
+    (Plain, "[Tt]he paper’s rule would (grant the vote|accept it): all its conditions hold", |c| departs(c, |one| one.by_paper.is_true())),
     (Plain, "[Tt]he paper’s rule would make it leader: that is a majority", |c| paper(c, Win, true, |of| of(Name::Votes) >= Some(c.facts.majority()))),
     (Plain, "[Tt]he paper’s rule would wait: that is no majority", |c| paper(c, Win, false, |of| of(Name::Votes) < Some(c.facts.majority()))),
     (Plain, "[Tt]he paper’s rule would accept it: the logs match before the sent entries", |c| paper(c, Accept, true, |_| true)),
