@@ -4,6 +4,7 @@ use super::*;
 use crate::Lab;
 use crate::actions::control;
 use crate::conditions::default_run;
+use crate::conditions::deviations::Deviations;
 use crate::modes::card::tests::cards;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour::{self, TOUR};
@@ -85,7 +86,8 @@ fn outage(lab: &mut Lab) -> Option<Micros> {
 }
 
 /// Returns the places that take longer than any of as many runs of the lab, and the number of places that were tried.
-fn slow_places(leave: fn(&mut Lab)) -> (Vec<String>, usize) {
+/// Where all timeouts are equal, having no leader is what is taught, so there a quick election is the fault.
+fn wrong_places(leave: fn(&mut Lab)) -> (Vec<String>, usize) {
     let in_lab = (0..300).filter_map(|seed| {
         let settings = raft_sim::Settings {
             nodes: 3,
@@ -93,23 +95,26 @@ fn slow_places(leave: fn(&mut Lab)) -> (Vec<String>, usize) {
         };
         outage(&mut Lab::new(settings, seed, Speed::AUTO).unwrap())
     });
-    let (limit, mut slow, mut tried) = (in_lab.max().unwrap(), Vec::new(), 0);
+    let (limit, mut wrong, mut tried) = (in_lab.max().unwrap(), Vec::new(), 0);
     for_each_place(|name, mut lab| {
         leave(&mut lab);
+        let switches = Deviations::of(lab.cluster()).switches;
+        let has_equal_timeouts = switches.iter().any(|switch| switch.name == "timeouts_are_random");
         if let Some(time) = outage(&mut lab) {
             tried += 1;
-            slow.extend((time > limit).then(|| format!("{name}: {time}, lab {limit}")));
+            let is_wrong = (time > limit) != has_equal_timeouts;
+            wrong.extend(is_wrong.then(|| format!("{name}: {time}, lab {limit}")));
         }
     });
-    (slow, tried)
+    (wrong, tried)
 }
 
 #[test]
 fn majority_elects_a_leader_as_quickly_as_in_the_lab_after_any_step() {
-    let (slow, tried) = slow_places(Lab::open_in_lab);
+    let (wrong, tried) = wrong_places(Lab::open_in_lab);
     assert!(
-        tried > sweep::cases(200) && slow.is_empty(),
-        "{tried} tried: {slow:#?}"
+        tried > sweep::cases(200) && wrong.is_empty(),
+        "{tried} tried: {wrong:#?}"
     );
 }
 
