@@ -58,12 +58,12 @@ pub fn svg(drawing: &Element, caption: &Caption) -> Option<String> {
         copier.paint(&text, "fill", &root_style(ink), 1.0);
     }
     let file = XmlSerializer::new().ok()?.serialize_to_string(&picture).ok()?;
-    Some(file.replace(|char| !is_xml(char), "\u{fffd}"))
+    Some(file.replace(|char| !is_xml(char), &char::REPLACEMENT_CHARACTER.to_string()))
 }
 
 /// The serializer does not check that.
 const fn is_xml(char: char) -> bool {
-    matches!(char, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..)
+    matches!(char, '\t' | '\n' | '\r' | ' '..=char::REPLACEMENT_CHARACTER | '\u{10000}'..)
 }
 
 /// Returns the size of a picture in pixels. `scale` is the number of pixels per unit of the stage.
