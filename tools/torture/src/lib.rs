@@ -25,7 +25,7 @@ mod redis;
 #[cfg(unix)]
 mod rounds;
 
-pub use ports::{RESERVED_PORTS, reserve_ports};
+pub use ports::{RESERVED_PORTS, listen_on, reserve_ports};
 #[cfg(unix)]
 pub use {
     cluster::{Address, Cluster, STEP_TIMEOUT},

@@ -5,11 +5,13 @@
 
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::time::{Duration, Instant};
 
 /// The number of ports in a row that [`reserve_ports`] reserves.
 pub const RESERVED_PORTS: u16 = 23;
 /// `raftarium cluster up` and old config files derive ports at these distances from a given one.
 const PORT_OFFSETS: [u16; 3] = [0, 1_000, 2_000];
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Returns the first of [`RESERVED_PORTS`] free ports in a row on 127.0.0.1. The ports that are 1,000 and 2,000
 /// higher are reserved, too. No other caller gets them until this process ends.
@@ -35,6 +37,22 @@ pub fn reserve_ports() -> io::Result<u16> {
     Err(io::Error::new(ErrorKind::AddrInUse, "no block of ports is free"))
 }
 
+/// Listens on a reserved port of 127.0.0.1, once the sockets that this process had on it are closed.
+///
+/// While another thread starts a program, the child has a copy of every socket until its `exec`. So a port can
+/// stay in use for a moment after its listener was dropped, even that of [`reserve_ports`].
+pub fn listen_on(port: u16) -> io::Result<TcpListener> {
+    let deadline = Instant::now() + CLOSE_TIMEOUT;
+    loop {
+        match TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+            Err(error) if error.kind() == ErrorKind::AddrInUse && Instant::now() < deadline => {
+                std::thread::sleep(Duration::from_millis(5));
+            }
+            result => return result,
+        }
+    }
+}
+
 /// Returns the first port of each block. All lie below 32768, where the ports begin that Linux chooses by itself.
 fn blocks() -> impl Iterator<Item = u16> {
     let step = usize::from(RESERVED_PORTS + 1);
@@ -44,8 +62,18 @@ fn blocks() -> impl Iterator<Item = u16> {
 
 #[cfg(test)]
 mod tests {
-    use super::{PORT_OFFSETS, RESERVED_PORTS, reserve_ports};
+    use super::{PORT_OFFSETS, RESERVED_PORTS, listen_on, reserve_ports};
     use std::collections::BTreeSet;
+
+    #[test]
+    fn listener_waits_for_a_copy_of_the_previous_one_to_close() {
+        let port = reserve_ports().unwrap();
+        let copy = listen_on(port).unwrap().try_clone().unwrap();
+        let next = std::thread::spawn(move || listen_on(port));
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        drop(copy);
+        next.join().unwrap().unwrap();
+    }
 
     #[test]
     fn reserved_ports_are_not_handed_out_again_while_nothing_listens_on_them() {

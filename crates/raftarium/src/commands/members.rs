@@ -358,7 +358,6 @@ fn no_leader_reason(cluster: &Value) -> String {
 mod tests {
     use super::{check_address_is_free, check_is_running};
     use serde_json::json;
-    use std::net::TcpListener;
     use std::path::Path;
     use std::thread;
     use std::time::Duration;
@@ -379,11 +378,12 @@ mod tests {
 
     #[test]
     fn new_member_may_begin_to_listen_a_moment_after_the_command() {
-        let address = format!("127.0.0.1:{}", torture::reserve_ports().unwrap());
+        let port = torture::reserve_ports().unwrap();
+        let address = format!("127.0.0.1:{port}");
         thread::scope(|scope| {
             let check = scope.spawn(|| check_is_running(4, &address, Path::new("cluster.toml")));
             thread::sleep(Duration::from_millis(200));
-            let _node = TcpListener::bind(&address).unwrap();
+            let _node = torture::listen_on(port).unwrap();
             assert!(check.join().unwrap().is_ok());
         });
     }

@@ -3,13 +3,13 @@
 use crate::{Cluster, CommandOutput, assert_done, assert_refused, eventually};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::process::{Child, Stdio};
 
 /// Starts `raftarium backup keys.raft`, and answers it as a node does, except for the end of the response. The
 /// store has one key, and has applied entry `index`, which must be below 128.
 pub(crate) fn partial_backup(cluster: &Cluster, headers: &str, index: u8) -> (Child, TcpStream) {
-    let node = TcpListener::bind(("127.0.0.1", cluster.ports[0][2])).unwrap();
+    let node = torture::listen_on(cluster.ports[0][2]).unwrap();
     let mut command = cluster.command("backup keys.raft");
     let backup = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let (mut connection, _) = node.accept().unwrap();

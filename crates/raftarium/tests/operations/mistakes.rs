@@ -3,7 +3,6 @@
 use crate::{Cluster, CommandOutput, eventually};
 use std::collections::BTreeMap;
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -80,7 +79,7 @@ fn error_for_a_port_in_use_contains_its_address() {
     let cluster = Cluster::configured("port", 1, "");
     for port in cluster.ports[0] {
         let address = format!("127.0.0.1:{port}");
-        let _taken = TcpListener::bind(&address).unwrap();
+        let _taken = torture::listen_on(port).unwrap();
         let error = refused(&cluster, 1);
         assert_has(&error, &[&address, "already in use", "Stop", "another port"]);
     }

@@ -110,7 +110,7 @@ fn members_add_waits_until_the_new_node_is_ready() {
     cluster.add_joining_node_to_config();
     // Node 2 runs without HTTP. This test answers in its place, as a node that is still loading a snapshot.
     let address = format!("127.0.0.1:{}", cluster.ports[1][2]);
-    let listener = std::net::TcpListener::bind(&address).unwrap();
+    let listener = torture::listen_on(cluster.ports[1][2]).unwrap();
     let line = format!("http = \"{address}\"\n");
     cluster.edit_config(|text| text.replace(&line, ""));
     cluster.start_node(2);

@@ -3,7 +3,6 @@
 use crate::{Cluster, STEP_TIMEOUT, eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::File;
-use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
 use std::time::Duration;
@@ -101,7 +100,7 @@ fn command_started_with_nohup_survives_the_end_of_its_terminal() {
 fn interrupt_ends_members_commands_while_nodes_do_not_answer() {
     for (command, status) in [("members", 130), ("members remove 1", 130), ("members watch", 0)] {
         let cluster = Cluster::configured("silent", 2, "");
-        let listen = |node: usize| TcpListener::bind(("127.0.0.1", cluster.ports[node - 1][2])).unwrap();
+        let listen = |node: usize| torture::listen_on(cluster.ports[node - 1][2]).unwrap();
         let (first, second) = (listen(1), listen(2));
         let mut child = cluster.command(command).stderr(Stdio::null()).spawn().unwrap();
         let _silent = first.accept().unwrap();
