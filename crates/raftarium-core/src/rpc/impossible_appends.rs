@@ -24,6 +24,11 @@ impl Node {
             self.on_conflicting_leader(leader, KIND, DropReason::AgainstCommitted { commit: self.commit });
             return true;
         }
+        // Without this rule, a snapshot can have entries that are not committed. No append can replace those.
+        if_off!(self.apply_waits_for_commit => if first.index <= self.log.base().index {
+            self.drop_message(KIND, leader, DropReason::Absurd);
+            return true;
+        });
         if first.index <= self.verified() {
             // §5.3: a leader only appends to its log, so it never contradicts entries that it sent earlier.
             self.drop_message(KIND, leader, DropReason::Absurd);
