@@ -23,7 +23,7 @@ const RECENT_SENTENCES_MAX: usize = 6;
 /// How much slower than usual time may pass. A message still crosses its link in ten seconds.
 const SLOWDOWN_MAX: u64 = 10;
 /// A caption that stands for less than this could not be read even at the slowest pace, so one frame passes over it.
-const STAND_MIN: Micros = Micros::from_millis(4);
+pub(crate) const STAND_MIN: Micros = Micros::from_millis(4);
 /// The most that one frame passes over.
 const SKIP_MAX: Micros = Micros::from_millis(12);
 /// How much faster than usual a wait may pass.

@@ -72,7 +72,13 @@ impl Caption {
     }
 
     fn with_marks(cluster: &Cluster, feed: &Feed) -> Self {
-        let news = feed.new_leader().filter(|line| is_as_elected(line, cluster));
+        let news = feed
+            .new_leader()
+            .and_then(|line| match is_as_elected(line, cluster) {
+                true => Some(line),
+                false if cluster.is_edited() => None,
+                false => feed.step_down_after(line, cluster.leader()?),
+            });
         let news: Option<&Line> = news.or_else(|| feed.latest()).map(AsRef::as_ref);
         if let Some(state) = no_majority(cluster).filter(|_| !deviates(cluster)) {
             // Votes that were on their way can still elect a leader.
@@ -102,6 +108,9 @@ impl Caption {
             return Self::without_story(cluster);
         };
         let (mut caption, fact) = (Self::of_line(line), line.content.fact);
+        if feed.repeats_reason(line) {
+            caption.why.clear();
+        }
         if let Some(Fact::Removed(node)) = fact {
             caption.remedy = Some(Remedy {
                 label: texts::TAKE_OFF_STAGE.into(),

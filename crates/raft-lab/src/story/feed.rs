@@ -7,7 +7,7 @@ use crate::i18n;
 use crate::story::caption::WRITES_UNTIL_CALM;
 use crate::story::lines::{self, Fact, Lines, Repair, State, Unrest};
 use raft_sim::story::{Description, Importance, describe_from};
-use raft_sim::{Cluster, EventId, Instant, Journal, Micros, Record};
+use raft_sim::{Cluster, EventId, Instant, Journal, Micros, NodeId, Record};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -150,6 +150,16 @@ impl Feed {
             line.has_causes && !is_violation || line.content.fact == Some(Fact::WritesBegin)
         });
         ordinary.find(|line| matches!(line.content.fact, Some(Fact::Won(..))))
+    }
+
+    /// Returns the line of a leader that has stepped down for the winner of an `election`.
+    pub(super) fn step_down_after(&self, election: &lines::Line, winner: NodeId) -> Option<&Rc<lines::Line>> {
+        let mut later = self.story().iter().take_while(|line| line.id != election.id);
+        later.find(|line| line.content.fact == Some(Fact::Succeeded(winner)))
+    }
+
+    pub(super) fn repeats_reason(&self, line: &lines::Line) -> bool {
+        self.story.repeats_reason(line)
     }
 
     /// Returns the number of routine writes since the line that [`Self::latest`] returns.

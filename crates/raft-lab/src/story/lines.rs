@@ -17,6 +17,7 @@ mod late_effect;
 mod latest_action;
 mod logs;
 mod network;
+mod repeats;
 mod retry;
 #[cfg(test)]
 mod tests;
@@ -33,6 +34,7 @@ use network::Network;
 pub(super) use network::Unrest;
 use raft_sim::story::departure_behind;
 use raft_sim::{Action, Cluster, EventId, EventKind, Index, Instant, LogId, NodeId, Record, Term};
+use repeats::Repeats;
 use retry::Retries;
 use std::rc::Rc;
 use traffic::{Traffic, Writes};
@@ -106,6 +108,8 @@ pub enum Fact {
     NeverCommitted,
     /// This node has won an election. That made this many leaders.
     Won(NodeId, usize),
+    /// A leader has stepped down, because this node has won a later term.
+    Succeeded(NodeId),
     /// A node was stopped or restarted, or links were cut or healed.
     Gesture,
     /// A second client writes on the small side of a split.
@@ -233,6 +237,11 @@ impl Lines {
         self.story.network.unrest
     }
 
+    /// Returns `true` if a line is at the top, and the two captions before it have given its reason.
+    pub(super) fn repeats_reason(&self, line: &Line) -> bool {
+        line.id == self.story.newest && self.story.repeats.has_told(&line.content)
+    }
+
     /// Updates `shown`. Unchanged lines keep their `Rc`, so that they are not rendered again.
     fn show(&mut self) {
         let open = self.story.open.iter().map(|open_line| {
@@ -252,6 +261,7 @@ impl Lines {
 struct Story {
     next: EventId,
     network: Network,
+    repeats: Repeats,
     retries: Retries,
     traffic: Traffic,
     /// The line at the top of the story, apart from routine writes.
@@ -350,10 +360,8 @@ impl Story {
             record.what,
             EventKind::Sent(_) | EventKind::Delivered(_) | EventKind::TimerFired
         ) && catch_up::returning(record, &self.network).is_none();
-        if !is_minor
-            && let Some(open_line) = self.open.iter_mut().find(|open_line| open_line.id == self.newest)
-        {
-            open_line.write(&self.network);
+        if !is_minor {
+            self.keep_top_line(record.at);
         }
         self.network.take(record);
         if let EventKind::Accepted { submission, entry } = record.what
@@ -406,6 +414,19 @@ impl Story {
         }
         self.take_traffic(record, cluster);
         self.drop_oldest();
+    }
+
+    /// Keeps the text of the top line, before a record can change it or put another line above it.
+    fn keep_top_line(&mut self, now: Instant) {
+        let election = match self.open.iter_mut().find(|open_line| open_line.id == self.newest) {
+            Some(top) => {
+                top.write(&self.network);
+                top.frozen_content.as_ref()
+            }
+            None => (self.finished.last().filter(|line| line.id == self.newest)).map(|line| &line.content),
+        };
+        self.repeats
+            .note(election.filter(|_| self.election_at.is_some()), now);
     }
 
     fn add_news(&mut self, line: Line) {

@@ -364,6 +364,7 @@ impl ClusterEvent {
                         ""
                     },
                 term: Some(*term),
+                fact: successor.map(Fact::Succeeded),
                 ..content
             },
             Self::Snapshot { nodes, upto, .. } => LineContent {

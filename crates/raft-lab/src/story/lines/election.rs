@@ -501,29 +501,23 @@ impl Election {
         let follows_failure = network.last_leader_term().0.saturating_add(1) < self.term.0
             && network.tells_consequences
             && matches!(first.why, RoleReason::ElectionTimeout { .. });
-        // The story has given the cause twice by then.
-        let is_third = self.rivals.len() == 2 && (named.len() == 1 || self.incumbent.is_some())
-            || named
-                .iter()
-                .any(|node| network.latest_action.is_late_candidate(*node));
         match self.late_cause(first, network) {
-            Some(cause) if !is_third => cause,
-            _ if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
-            _ => texts::election_reason(named, first.why, network.deviates),
+            Some(cause) => cause,
+            None if named.len() == 1 && follows_failure => texts::had_no_winner(Term(self.term.0 - 1)),
+            None => texts::election_reason(named, first.why, network.deviates),
         }
     }
 
     /// Names a fault that has ended as the reason why a candidate's timer ran out.
     fn late_cause(&self, candidate: &Candidate, network: &Network) -> Option<String> {
-        let (EndedFault { fault, at }, RoleReason::ElectionTimeout { timeout }) =
-            (network.ended_fault?, candidate.why)
-        else {
-            return None;
-        };
-        Some(match self.began_at <= at.plus(timeout) {
-            true => late::kept_heartbeats_away(fault),
-            false if network.running_leaders().is_empty() => late::left_no_leader(fault),
-            false => late::led_to_election(fault),
+        let EndedFault { fault, at } = network.ended_fault?;
+        Some(match candidate.why {
+            RoleReason::ElectionTimeout { timeout } if self.began_at <= at.plus(timeout) => {
+                late::kept_heartbeats_away(fault)
+            }
+            RoleReason::Asked | RoleReason::HandedOver { .. } => return None,
+            _ if network.running_leaders().is_empty() => late::left_no_leader(fault),
+            _ => late::led_to_election(fault),
         })
     }
 

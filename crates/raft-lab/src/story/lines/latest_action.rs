@@ -15,15 +15,12 @@ pub(super) struct LatestAction {
     pub(super) has_new_conditions: bool,
     /// How often a node has found its leader since.
     pub(super) leaders_found: u32,
-    /// The nodes that have asked for votes since, in that order.
-    candidates: Vec<NodeId>,
 }
 
 impl LatestAction {
     /// `is_later` is false for another action of the same instant. `transit_times` are those of the latest messages.
     pub(super) fn replace(&mut self, action: &Action, is_later: bool, transit_times: &[Micros]) {
         self.leaders_found = 0;
-        self.candidates.clear();
         if is_later {
             self.restarted.clear();
             self.has_sped_up = false;
@@ -39,16 +36,5 @@ impl LatestAction {
             }
             _ => self.has_new_conditions |= sets_conditions(action),
         }
-    }
-
-    pub(super) fn add_candidate(&mut self, node: NodeId) {
-        if !self.candidates.contains(&node) {
-            self.candidates.push(node);
-        }
-    }
-
-    /// Returns `true` if two other nodes have asked for votes before this one.
-    pub(super) fn is_late_candidate(&self, node: NodeId) -> bool {
-        self.candidates.iter().skip(2).any(|other| *other == node)
     }
 }

@@ -224,7 +224,6 @@ impl Network {
         } = event
         {
             self.has_pre_votes = *from == Role::PreCandidate;
-            self.latest_action.add_candidate(node);
         }
         match event {
             Event::RoleChanged { term, .. } => self.last_election_term = self.last_election_term.max(*term),

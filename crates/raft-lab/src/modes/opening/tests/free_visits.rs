@@ -8,6 +8,9 @@ use super::visit::{Visit, number_in};
 use super::*;
 use crate::story::tests::judge::tally::Tally;
 
+/// Visits with three candidates in a row, or with a leader that steps down right after its successor's election.
+const RARE_VISITS: [u64; 7] = [9046, 9456, 9496, 9752, 9786, 9865, 9987];
+
 #[test]
 fn any_gesture_gets_a_true_answer() {
     let only = number_in("RAFTARIUM_VISIT");
@@ -17,7 +20,10 @@ fn any_gesture_gets_a_true_answer() {
         |seed| seed..seed + 1,
     );
     let mut tally = Tally::default();
-    for seed in seeds {
+    let rare = RARE_VISITS
+        .into_iter()
+        .filter(|_| only.is_none() && sweep::is_full());
+    for seed in seeds.chain(rare) {
         let mut visit = Visit::new(seed, only.is_some());
         visit.tries_all = true;
         visit.arrive();

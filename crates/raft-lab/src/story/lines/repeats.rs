@@ -1,0 +1,44 @@
+//! Notices a reason that three captions of elections in a row would give.
+
+use super::LineContent;
+use crate::nouns::Marked;
+use crate::playback::pace::STAND_MIN;
+use raft_sim::Instant;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Repeats {
+    /// The latest sentences that have stood long enough to be read, newest first.
+    told: [[Marked; 2]; 2],
+    /// The sentences at the top of the story, and since when they are there.
+    present: Option<([Marked; 2], Instant)>,
+    /// The time of the latest record that may have changed them.
+    changed_at: Instant,
+}
+
+impl Repeats {
+    /// Must be called before each record that may change the top line. `election` is that line, if it is about one.
+    pub(super) fn note(&mut self, election: Option<&LineContent>, now: Instant) {
+        match election {
+            Some(content) => self.follow(content.clone().without_marks().marked),
+            None => *self = Self::default(),
+        }
+        self.changed_at = now;
+    }
+
+    fn follow(&mut self, sentences: [Marked; 2]) {
+        if let Some((old, since)) = self.present.take_if(|(old, _)| *old != sentences)
+            && self.changed_at.since(since) >= STAND_MIN
+        {
+            self.told.swap(0, 1);
+            self.told[0] = old;
+        }
+        self.present.get_or_insert((sentences, self.changed_at));
+    }
+
+    /// Returns `true` if the two captions before that of the top line have given its reason.
+    pub(super) fn has_told(&self, top: &LineContent) -> bool {
+        let mut now = self.clone();
+        now.follow(top.marked.clone());
+        now.told.iter().all(|[_, why]| *why == top.marked[1])
+    }
+}
