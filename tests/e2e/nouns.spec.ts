@@ -46,3 +46,22 @@ test("a command that is sent again does not look like its older entry, and a lon
     await expect(noun).toHaveAttribute("data-look", "known");
   }
 });
+
+test("a new noun has its colour before the browser can draw it, also on a slow machine", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1/20" });
+  await lab.leader();
+  await page.evaluate(() => {
+    // Yew lets the browser draw whenever it has worked for 16 ms.
+    let now = Date.now();
+    Date.now = () => (now += 20);
+    const seen = (window.seenNouns = []);
+    new MutationObserver(async () => {
+      for (let turn = 0; turn < 10; turn++) await undefined;
+      for (const noun of document.querySelectorAll("[data-noun]")) seen.push(noun.hasAttribute("data-look"));
+    }).observe(document.querySelector(".caption"), { childList: true, subtree: true });
+  });
+  await page.locator('[data-field="command"]').fill("set x 1");
+  await lab.command("submit").click();
+  await expect(page.locator(".caption-says")).toContainText("is committed");
+  expect(new Set(await page.evaluate(() => window.seenNouns))).toEqual(new Set([true]));
+});

@@ -12,11 +12,22 @@ use raft_lab::story::about::About;
 use raft_lab::story::entry::short_content;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, EntryView, Index, NodeId, Observed, Role, Running, letter};
+use std::cell::{Cell, OnceCell};
 use web_sys::Element;
 use yew::prelude::*;
 
 /// A command is looked for among this many entries of each log, which limits the work of a frame.
 const SEARCHED_ENTRIES_MAX: u64 = 12;
+
+thread_local! {
+    static REPAINT: OnceCell<Callback<()>> = const { OnceCell::new() };
+    static IS_REQUESTED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Sets what calls [`paint`] after a noun has been rendered. Yew may let the browser draw before it calls `rendered`.
+pub fn set_repaint(repaint: Callback<()>) {
+    REPAINT.with(|cell| _ = cell.set(repaint));
+}
 
 pub fn sentence(marked: &Marked) -> Html {
     let pieces = marked.pieces();
@@ -36,8 +47,19 @@ fn view(text: &str, noun: Noun) -> Html {
         Noun::Node(node) => ("noun-node", letter(node).to_string()),
         Noun::Command => ("noun-command", String::new()),
     };
+    request_paint();
     let point = Callback::from(|_: PointerEvent| mark_pointed());
     html! { <span class="noun"><span {class} data-noun={name} onpointerenter={point.clone()} onpointerleave={point}>{ text }</span></span> }
+}
+
+/// A microtask runs when Yew has written the nouns into the document, and before the browser draws them.
+fn request_paint() {
+    if !IS_REQUESTED.replace(true) {
+        yew::platform::spawn_local(async {
+            IS_REQUESTED.set(false);
+            REPAINT.with(|repaint| repaint.get().map(|repaint| repaint.emit(())));
+        });
+    }
 }
 
 /// Gives each noun on the page the look that its object has now.
