@@ -4,7 +4,6 @@ use crate::messages::{EditRequest, Report, SearchRequest, Stage};
 use raft_sim::edits::EditSearch;
 use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
-use raft_sim::mutants::Mutant;
 use raft_sim::search::{Found, Search, SearchProgress};
 use raft_sim::shrink::{Shrink, ShrinkProgress};
 use raft_sim::{EventId, Recording};
@@ -38,18 +37,11 @@ impl Finder {
     /// Starts a search.
     ///
     /// # Errors
-    /// The request has an unknown goal or rule, or an invalid number.
+    /// The request has an unknown goal, or an invalid number.
     pub fn new(request: &SearchRequest) -> Result<Self, String> {
         let goal = Goal::parse(&request.goal).map_err(|error| error.to_string())?;
         let first = u64::from_str_radix(&request.first, 16).map_err(|error| error.to_string())?;
-        let rules = request
-            .rule
-            .split_whitespace()
-            .map(|name| Mutant::named(name).ok_or(name));
-        let rules: Vec<_> = rules.collect::<Result<_, _>>()?;
-        let search = Search::new(goal, first..u64::MAX, FaultRun::LENGTH)
-            .with_profiles(FaultProfile::swarm)
-            .with(move |settings| rules.iter().for_each(|rule| rule.switch_off(settings)));
+        let search = Search::new(goal, first..u64::MAX, FaultRun::LENGTH).with_profiles(FaultProfile::swarm);
         Ok(Self {
             number: first,
             ..Self::starting_with(goal, Phase::Search(Box::new(search)))
@@ -164,12 +156,11 @@ impl Finder {
 mod tests {
     use super::*;
     use crate::messages::next_run_number;
-    use raft_sim::Invariant;
+    use raft_sim::{Event, EventKind};
 
-    fn request(goal: &str, rule: &str, first: &str) -> SearchRequest {
+    fn request(goal: &str, first: &str) -> SearchRequest {
         SearchRequest {
             goal: goal.to_owned(),
-            rule: rule.to_owned(),
             first: first.to_owned(),
         }
     }
@@ -190,7 +181,7 @@ mod tests {
 
     #[test]
     fn search_returns_a_short_run_that_meets_its_goal() {
-        let report = run(&request("leader-completeness", "vote_checks_log", "0"));
+        let report = run(&request("rollback", "0"));
         assert_eq!(report.stage, Stage::Done);
         assert!(
             report.actions <= report.actions_before && report.actions < 20,
@@ -198,33 +189,25 @@ mod tests {
         );
         assert!(report.tried > 0 && report.events_per_second() > 0);
         let recording = Recording::from_json(&report.recording.unwrap()).unwrap();
-        let violations: Vec<_> = recording
-            .replay()
-            .unwrap()
-            .violations()
-            .map(|(event, violation)| (event, violation.invariant()))
-            .collect();
-        assert!(violations.contains(&(
-            EventId(report.event.parse().unwrap()),
-            Invariant::LeaderCompleteness
-        )));
+        let cluster = recording.replay().unwrap();
+        let event = cluster.journal().get(EventId(report.event.parse().unwrap()));
+        assert!(
+            matches!(event.unwrap().what, EventKind::Node(Event::Truncated { .. })),
+            "{event:?}"
+        );
     }
 
     #[test]
     fn next_search_finds_a_different_run() {
-        let first = run(&request("rollback", "", "0"));
-        let second = run(&request("rollback", "", &next_run_number(&first.number)));
+        let first = run(&request("rollback", "0"));
+        let second = run(&request("rollback", &next_run_number(&first.number)));
         assert_ne!(first.number, second.number);
         assert_ne!(first.recording, second.recording);
     }
 
     #[test]
-    fn search_request_with_invalid_goal_rule_or_number_is_refused() {
-        for request in [
-            request("luck", "", "0"),
-            request("rollback", "gravity", "0"),
-            request("rollback", "", "x"),
-        ] {
+    fn search_request_with_invalid_goal_or_number_is_refused() {
+        for request in [request("luck", "0"), request("rollback", "x")] {
             assert!(Finder::new(&request).is_err());
         }
     }

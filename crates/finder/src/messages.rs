@@ -10,8 +10,6 @@ use raft_sim::edits::{Expression, RuleName};
 pub struct SearchRequest {
     /// The name of a [`raft_sim::goal::Goal`].
     pub goal: String,
-    /// The names of the [`raft_sim::mutants::Mutant`]s that switch off rules of Raft, separated by spaces.
-    pub rule: String,
     /// The number of the run with which the search starts, in hexadecimal digits.
     pub first: String,
 }
@@ -96,14 +94,14 @@ impl SearchRequest {
     /// Converts the request to strings, for the worker.
     #[must_use]
     pub fn into_strings(self) -> Vec<String> {
-        vec![self.goal, self.rule, self.first]
+        vec![self.goal, self.first]
     }
 
     /// Converts the strings of [`Self::into_strings`] back. Returns `None` if they are not a request.
     #[must_use]
     pub fn from_strings(strings: Vec<String>) -> Option<Self> {
-        let [goal, rule, first] = strings.try_into().ok()?;
-        Some(Self { goal, rule, first })
+        let [goal, first] = strings.try_into().ok()?;
+        Some(Self { goal, first })
     }
 }
 
@@ -204,7 +202,6 @@ mod tests {
     fn search_messages_are_unchanged_by_conversion_to_strings_and_back() {
         let request = SearchRequest {
             goal: "rollback".to_owned(),
-            rule: String::new(),
             first: "ffffffffffffffff".to_owned(),
         };
         assert_eq!(

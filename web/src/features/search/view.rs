@@ -61,7 +61,6 @@ impl Component for Find {
     fn create(ctx: &Context<Self>) -> Self {
         let first = || SearchRequest {
             goal: Goal::SplitVote.to_string(),
-            rule: String::new(),
             first: "0".to_owned(),
         };
         let last = ctx.props().search.0.borrow().clone();
