@@ -35,7 +35,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     const { leader, follower } = await openTraffic(lab, "1/2");
     await expect(page.locator(".board .heading")).toHaveText(["log", "state"]);
     await toggle(lab, follower);
-    await expect(page.locator(`[data-log="${follower}"] [data-behind]`)).toHaveText(/^\d\d+ entries behind$/);
+    await expect(page.locator(`[data-log="${follower}"] [data-behind]`)).toHaveText(/^\d\d+ entries missing$/);
     await expect(page.locator("[data-behind]")).toHaveCount(1);
     await toggle(lab, follower);
     await untilWritten(lab, follower, await written(lab, leader));

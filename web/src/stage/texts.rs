@@ -124,13 +124,13 @@ pub fn entries(range: &str) -> String {
 pub fn behind(count: u64) -> [String; 3] {
     let (long, short) = if count == 1 {
         (
-            say!("{count} entry behind", "{count} Eintrag fehlt"),
-            say!("{count} behind", "{count} fehlt"),
+            say!("{count} entry missing", "{count} Eintrag fehlt"),
+            say!("{count} missing", "{count} fehlt"),
         )
     } else {
         (
-            say!("{count} entries behind", "{count} Einträge fehlen"),
-            say!("{count} behind", "{count} fehlen"),
+            say!("{count} entries missing", "{count} Einträge fehlen"),
+            say!("{count} missing", "{count} fehlen"),
         )
     };
     [long, short, format!("\u{2212}{count}")]

@@ -14,7 +14,7 @@ pub struct IslandMark {
     pub of: usize,
     /// The colour of the latest term on the island.
     pub hue: u64,
-    /// True if a rewritten rule may let a minority commit.
+    /// True if a rewritten rule or a switch may let a minority commit.
     pub has_other_quorum: bool,
 }
 
@@ -24,9 +24,23 @@ impl IslandMark {
         let here = || nodes.iter().filter(|node| group.contains(&node.id));
         let votes = |node: &&NodeView| Membership::of(authority_node, node.id) == Membership::Voter;
         let runs = |node: &&NodeView| node.running == Running::Running;
+        let count = |is_voter: &dyn Fn(&&NodeView) -> bool| {
+            (
+                here().filter(is_voter).filter(runs).count(),
+                nodes.iter().filter(is_voter).count(),
+            )
+        };
+        // During a change of members, the old and the new ones each need a majority.
+        let joint =
+            (authority_node.map(|node| &node.status.configuration)).filter(|members| members.is_joint());
+        let halves = joint
+            .into_iter()
+            .flat_map(|members| [members.voters(), members.outgoing()]);
+        let mut counts = halves.map(|half| count(&|node| half.contains(&node.id)));
+        let (voters, of) = (counts.find(|(voters, of)| voters * 2 <= *of)).unwrap_or_else(|| count(&votes));
         Self {
-            voters: here().filter(votes).filter(runs).count(),
-            of: nodes.iter().filter(votes).count(),
+            voters,
+            of,
             hue: hue(here().map(|node| node.status.term.0).max().unwrap_or(0)),
             nodes: group.to_vec(),
             has_other_quorum: false,
@@ -36,5 +50,26 @@ impl IslandMark {
     /// Returns true if the island can elect a leader and commit entries.
     pub const fn has_majority(&self) -> bool {
         self.voters * 2 > self.of
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raft_sim::raft::{Configuration, Parts};
+    use raft_sim::{Cluster, Observed, Settings};
+
+    #[test]
+    fn island_needs_a_majority_of_the_old_and_of_the_new_members() {
+        let cluster = Cluster::new(Settings::plain(), 1).unwrap();
+        let mut nodes = Vec::from_iter(cluster.node_ids().filter_map(|node| cluster.node(node)));
+        let ids = |numbers: &[u32]| Vec::from_iter(numbers.iter().copied().map(NodeId));
+        let mut parts = Parts::default();
+        (parts.voters, parts.outgoing) = (ids(&[1, 2, 3]), ids(&[1, 2, 3, 4, 5]));
+        nodes[0].status.configuration = Configuration::from_parts(parts).unwrap();
+        for (group, count) in [(&[3, 4, 5][..], (1, 3)), (&[1, 2], (2, 5)), (&[1, 2, 4], (3, 5))] {
+            let island = IslandMark::of(&ids(group), &nodes, nodes.first());
+            assert_eq!((island.voters, island.of), count);
+        }
     }
 }

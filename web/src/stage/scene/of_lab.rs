@@ -94,7 +94,10 @@ impl Scene {
         let (cluster, speed) = (run.cluster(), lab.speed());
         let fade = Micros(lab.playback().span_of(FADE_MICROS).0.max(10_000));
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
-        (scene.client, scene.second_client) = (ClientMark::current(cluster), ClientMark::second(cluster));
+        (scene.client, scene.second_client) = (
+            ClientMark::current(cluster, lab.modes().card().is_some()),
+            ClientMark::second(cluster),
+        );
         // Among more than two islands, a client's line would run through walls.
         for client in std::iter::once(&mut scene.client).chain(&mut scene.second_client) {
             client.node = client.node.filter(|_| scene.islands.len() <= 2);
@@ -105,7 +108,8 @@ impl Scene {
         }
         scene.retired = retired(run);
         for island in &mut scene.islands {
-            island.has_other_quorum = has_other_quorum(cluster);
+            island.has_other_quorum =
+                has_other_quorum(cluster) || !cluster.settings().rules.joint_needs_both_majorities;
         }
         scene.pace = match lab.playing() {
             false => Pace::Paused,

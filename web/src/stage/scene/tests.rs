@@ -86,10 +86,29 @@ fn client_has_a_tick_only_for_a_command_that_succeeded() {
     ] {
         let (node, command) = (NodeId(1), command.to_owned());
         cluster.act(Action::Submit { node, command }).unwrap();
-        assert!(!ClientMark::current(&cluster).is_routine);
+        assert!(!ClientMark::current(&cluster, false).is_routine);
         cluster.run_until(cluster.now().plus(Micros::from_millis(2_000)));
-        assert_eq!(ClientMark::current(&cluster).state, state);
+        assert_eq!(ClientMark::current(&cluster, false).state, state);
     }
+}
+
+#[test]
+fn client_of_a_card_shows_its_latest_write_while_an_older_one_is_open() {
+    let mut cluster = Cluster::new(Settings::plain(), 3).unwrap();
+    cluster.run_until(Instant(1_000_000));
+    let old = cluster.leader().unwrap();
+    cluster
+        .act(Action::Partition {
+            groups: vec![vec![old]],
+        })
+        .unwrap();
+    for command in ["set y 1", "set x 5"] {
+        let (node, command) = (cluster.leader().unwrap(), command.to_owned());
+        cluster.act(Action::Submit { node, command }).unwrap();
+        cluster.run_until(cluster.now().plus(Micros::from_millis(1_000)));
+    }
+    let shown = [false, true].map(|is_in_card| ClientMark::current(&cluster, is_in_card).command);
+    assert_eq!(shown, ["set y 1", "set x 5"]);
 }
 
 #[test]
@@ -106,7 +125,7 @@ fn client_shows_its_current_write_and_a_wait_that_grows() {
     let waits = [2_500_000, 3_000_000].map(|at| {
         cluster.run_until(Instant(at));
         let (mark, write) = (
-            ClientMark::current(&cluster),
+            ClientMark::current(&cluster, false),
             cluster.submissions().last().unwrap(),
         );
         assert_eq!(
