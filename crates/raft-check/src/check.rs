@@ -1,6 +1,7 @@
 //! Runs the parts of a check, several exams at a time.
 
 use crate::cluster_run::{self, Faults};
+use crate::consequence;
 use crate::exam::{
     CaseOutcomes, Exam, JOBS_ADVICE, Outcome, append_sentence, name_each_bug_once, name_each_crash_once,
 };
@@ -26,7 +27,7 @@ pub struct Settings {
     pub adapts_jobs: bool,
     /// Chooses the faults of the cluster run.
     pub seed: u64,
-    /// Findings name a likely cause.
+    /// Findings name a likely cause, and a card of Break Raft.
     pub hints: bool,
     /// Our adapter handles the clients, as in the Go lab, so exams about them do not apply.
     pub has_adapter: bool,
@@ -166,6 +167,7 @@ pub fn check(
         for finding in &mut findings {
             finding.hint = None;
             finding.trace.iter_mut().for_each(|trace| trace.hint = None);
+            consequence::hide_card(finding);
         }
     }
     Ok(Report {

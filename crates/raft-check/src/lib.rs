@@ -2,8 +2,8 @@
 //!
 //! [`check()`] has three parts:
 //!
-//! 1. It listens to a calm cluster of the program, and learns how it spells its messages.
-//! 2. It gives exams. In each, it plays the peers of one fresh node, in that spelling.
+//! 1. It runs a cluster of the program without faults, and learns from its messages what their fields are called.
+//! 2. It gives exams. In each, it plays the peers of one fresh node, and writes their messages with those fields.
 //! 3. It runs a cluster under faults, and checks the rules that messages can show.
 //!
 //! A false alarm is worse than a missed bug, so whatever depends on a guess ends as [`Verdict::CannotTell`].
@@ -14,6 +14,7 @@
 mod buffering;
 mod check;
 mod cluster_run;
+mod consequence;
 mod directory;
 mod exam;
 mod json;

@@ -2,10 +2,11 @@
 //!
 //! "Not written yet" requires that the program had the occasion, and that nothing suggests that it took it.
 
+use crate::consequence::{self, Risk};
 use crate::message::{Answer, Endpoint, Kind, Meaning};
 use crate::report::{Finding, Rule, Verdict};
 use crate::spelling::{Ability, Spelling, writes_in};
-use crate::trace::Evidence;
+use crate::trace::{Evidence, Failure};
 use crate::wire::Event;
 use std::collections::BTreeSet;
 
@@ -243,9 +244,14 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
                 shown: (0..events.len()).filter(is_new).collect(),
                 is_exam: false,
                 index: None,
+                failure: Failure::default(),
             };
             let reason = format!("Three of your servers ran without any fault, twice, and {missing}. {hang}");
-            evidence.attach(Finding::new(rule, Verdict::Broken, reason.trim_end()))
+            // The exam's card is about another mistake.
+            let mut finding = Finding::new(rule, Verdict::Broken, reason.trim_end());
+            finding.rule.card = None;
+            consequence::add(&mut finding, Some(Risk::Stall));
+            evidence.attach(finding)
         }
     }
 }

@@ -75,6 +75,13 @@ impl Node {
         std::mem::take(&mut running.outbox)
     }
 
+    /// For tests that compare a trace with what the node has done.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn core(&self) -> Option<&raft::Node> {
+        Some(&self.running.as_ref()?.core)
+    }
+
     /// The time at which [`Node::handle`] must be called, even without a line.
     #[must_use]
     pub fn deadline(&self) -> Option<Duration> {

@@ -1,6 +1,7 @@
 //! The result of a check.
 
 use raft_tape::Trace;
+use raft_tape::trace::Outline;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -84,6 +85,8 @@ pub struct Finding {
     pub reason: String,
     /// The likely cause of a broken rule.
     pub hint: Option<String>,
+    /// Why a broken rule matters: a sentence that names its card, or says what is at risk.
+    pub consequence: Option<String>,
     /// The messages that prove it: a request or an event, and the answer if there is one.
     pub messages: Vec<(String, String)>,
     #[serde(skip)]
@@ -91,6 +94,9 @@ pub struct Finding {
     /// The node and the index of the entry that the reason names, for the trace's last step.
     #[serde(skip)]
     pub named_entry: Option<(usize, u32)>,
+    /// The panels of the trace. Their sentences call the nodes A to E.
+    #[serde(skip)]
+    pub outline: Outline,
 }
 
 impl Finding {
@@ -100,9 +106,11 @@ impl Finding {
             verdict,
             reason: reason.into(),
             hint: None,
+            consequence: None,
             messages: Vec::new(),
             trace: None,
             named_entry: None,
+            outline: Outline::default(),
         }
     }
 }

@@ -1,11 +1,15 @@
 //! Cuts a run down to the messages that matter.
 
 mod logs;
+mod panels;
+
+pub(crate) use panels::{Ending, Failure};
 
 use crate::json::printable;
 use crate::message::{Endpoint, Kind, Meaning, Request};
 use crate::report::Finding;
 use crate::wire::{Event, Transcript};
+use logs::Moment;
 use raft_tape::trace::{Step, Trace};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -178,6 +182,7 @@ pub(crate) struct Evidence<'a> {
     pub(crate) is_exam: bool,
     /// The log index that the finding is about.
     pub(crate) index: Option<i64>,
+    pub(crate) failure: Failure,
 }
 
 impl Evidence<'_> {
@@ -187,6 +192,7 @@ impl Evidence<'_> {
                 .into_iter()
                 .collect(),
             index: self.index.or_else(|| first_named_index(&finding.reason)),
+            failure: self.failure.clone(),
             ..*self
         };
         let accused = match self.shown.last().map(|last| self.transcript.events[*last].from) {
@@ -196,6 +202,10 @@ impl Evidence<'_> {
         };
         finding.named_entry = accused.zip(all.index.and_then(|index| u32::try_from(index).ok()));
         finding.messages = all.lines();
+        let steps = &all.shown[all.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
+        let moments = logs::moments(&all, steps);
+        finding.outline.named_entry = finding.named_entry;
+        finding.outline.panels = all.panels(steps, &moments);
         finding.trace = Some(Trace {
             exam: finding.rule.name.clone(),
             title: finding.rule.title.clone(),
@@ -204,7 +214,7 @@ impl Evidence<'_> {
             reason: finding.reason.clone(),
             hint: finding.hint.clone(),
             is_exam: self.is_exam,
-            steps: all.steps(),
+            steps: all.steps(steps, moments),
             ..Trace::default()
         });
         finding
@@ -310,9 +320,8 @@ impl Evidence<'_> {
         lines.split_off(lines.len().saturating_sub(TERMINAL_LINES_MAX))
     }
 
-    fn steps(&self) -> Vec<Step> {
-        let shown = &self.shown[self.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
-        let (mut rows, mut steps) = (logs::rows(self, shown).into_iter(), Vec::new());
+    fn steps(&self, shown: &[usize], moments: Vec<Moment>) -> Vec<Step> {
+        let (mut rows, mut steps) = (moments.into_iter().map(|moment| moment.rows), Vec::new());
         let mut stderr = BTreeMap::<Endpoint, Vec<String>>::new();
         for (number, event) in self
             .transcript

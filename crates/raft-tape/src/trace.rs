@@ -98,3 +98,37 @@ impl Trace {
         self.raftarium_trace == Self::FORMAT && self.steps.len() <= 200 && self.steps.iter().all(fits)
     }
 }
+
+/// The optional fields that a file has next to those of its [`Trace`]. They tell it as a few panels.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Outline {
+    /// What the program calls each node. Without these, the texts have letters.
+    pub node_ids: Vec<String>,
+    /// The row and the index of the entry that the reason names.
+    pub named_entry: Option<(usize, u32)>,
+    pub panels: Vec<Panel>,
+    /// Our Raft fails this exam if it has the mistake of the trace's card.
+    pub has_same_mistake: bool,
+    /// What the mistake puts at risk, if the trace has no card.
+    pub risk: Option<String>,
+}
+
+/// A step that is worth a picture.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Panel {
+    /// Its position in [`Trace::steps`].
+    pub step: usize,
+    pub says: String,
+    /// The row of the node that acts, and a few words for what it does. `None` if it fails to do something.
+    pub label: Option<(usize, String)>,
+    /// The row of the node that it sends a message to.
+    pub receiver: Option<usize>,
+    /// This is the message that the program has handled wrongly.
+    pub is_mishandled: bool,
+    /// A voter's row, and that of a candidate that it has voted for in its term. Empty if votes do not matter.
+    pub votes: Vec<(usize, usize)>,
+}

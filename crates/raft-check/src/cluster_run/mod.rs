@@ -8,18 +8,20 @@ mod rules;
 
 use crate::cluster_run::restarts::Incarnation;
 use crate::cluster_run::rules::Rules;
+use crate::consequence::{self, Risk};
 use crate::message::{Endpoint, Meaning, WRITE_VALUES};
 use crate::missing;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
-use crate::trace::{Evidence, sentence};
+use crate::trace::{Evidence, Failure, sentence};
 use crate::wire::Wire;
 use fastrand::Rng;
 use serde_json::json;
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
+const CRASH_TITLE: &str = "A node must survive delayed and lost messages";
 const NODES: usize = 3;
 const REQUESTS_PER_RUN: u32 = 200;
 /// Without these, a run can still show that elections are broken.
@@ -190,7 +192,7 @@ fn run_once(
         None | Some(Abort::Problem(Problem::Flood(_))) => (linearizable::check(&run.wire.transcript), false),
         Some(Abort::Problem(Problem::Exit(text))) => {
             let crash = Violation {
-                title: "A node must survive delayed and lost messages",
+                title: CRASH_TITLE,
                 section: "§5.1",
                 card: None,
                 reason: sentence(&text),
@@ -224,11 +226,16 @@ fn run_once(
         shown: shown.into_iter().collect(),
         is_exam: false,
         index: violation.index,
+        failure: Failure::default(),
     };
-    Ok((
-        evidence.attach(Finding::new(&rule, Verdict::Broken, violation.reason)),
-        is_stuck,
-    ))
+    let risk = match violation.title {
+        CRASH_TITLE => Risk::Crash,
+        _ if is_stuck => Risk::Stall,
+        _ => Risk::WrongState,
+    };
+    let mut finding = Finding::new(&rule, Verdict::Broken, violation.reason);
+    consequence::add(&mut finding, Some(risk));
+    Ok((evidence.attach(finding), is_stuck))
 }
 
 impl Run<'_> {

@@ -64,6 +64,8 @@ pub(super) struct Attempt<'a> {
     pub(super) proof_event: Option<usize>,
     /// The line of the script that runs.
     pub(super) line: usize,
+    /// The first event of each line so far.
+    pub(super) line_starts: Vec<usize>,
     /// The latest leader, and a heartbeat that says nothing new.
     pub(super) keep_alive: Option<(usize, Send)>,
     /// Without these, the checker fills in the hints of its replies by the rules that it has inferred.
@@ -120,6 +122,7 @@ impl<'a> Attempt<'a> {
             guessed: BTreeSet::new(),
             proof_event: None,
             line: 0,
+            line_starts: Vec::new(),
             keep_alive: None,
             copies,
             has_inferred_hints: false,
@@ -168,6 +171,7 @@ impl<'a> Attempt<'a> {
         self.init(&Value::Null)?;
         for (number, line) in script.iter().enumerate() {
             self.line = number;
+            self.line_starts.push(self.wire.transcript.events.len());
             self.step(&line.step)?;
             self.has_just_written = line.step == Step::Write;
             if line.step.is_positive() {

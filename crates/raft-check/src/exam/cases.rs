@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 pub(super) struct Case {
     /// In the table, a sentence that names the case.
     pub(super) situation: Option<String>,
+    /// The card for any failure of this case.
+    pub(super) card: Option<String>,
     #[serde(default = "three")]
     pub(super) nodes: usize,
     #[serde(deserialize_with = "script::deserialize")]
@@ -28,6 +30,7 @@ impl Exam {
         let enumerated = enumerated.map(|(case, script)| Case {
             situation: (case.compacted > 0)
                 .then(|| format!("You had taken a snapshot up to {}.", case.compacted)),
+            card: None,
             // With three nodes, all of the follower's entries would be on a majority.
             nodes: if case.common() < case.own.len() {
                 5
@@ -52,6 +55,7 @@ impl Exam {
             .chain(enumerated)
             .map(|case| Self {
                 situation: case.situation,
+                case_card: case.card,
                 nodes: case.nodes,
                 script: case.script,
                 ..single.clone()
@@ -128,6 +132,28 @@ mod tests {
             }
         }
         assert_eq!(count, 125, "the guide has this number");
+    }
+
+    #[test]
+    fn every_judged_step_has_a_card_or_a_risk() {
+        for exam in Exam::all() {
+            let has_own = exam.rule.card.is_some() || exam.risk.is_some();
+            let stale = exam.stale_refusals.into_iter().flat_map(super::Refused::cases);
+            let mut lines = exam
+                .cases
+                .iter()
+                .cloned()
+                .chain(stale)
+                .flat_map(|case| case.script);
+            let is_table = exam.script.is_empty() && exam.small_logs.is_none();
+            assert!(
+                has_own
+                    || is_table
+                        && lines.all(|line| !line.is_judged || line.card.is_some() || line.risk.is_some()),
+                "{}",
+                exam.rule.name
+            );
+        }
     }
 
     #[test]

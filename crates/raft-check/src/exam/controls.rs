@@ -1,5 +1,6 @@
 //! Finds out whether a broken exam has failed for its own reason, by running a part of its script.
 
+use crate::consequence::Risk;
 use crate::exam::script::{ExpectedReply, Line, Step, parse};
 use crate::exam::{Exam, Outcome, Overlap};
 use crate::message::{Kind, length};
@@ -81,6 +82,8 @@ impl Exam {
         let unexplained = |line: &Line| Line {
             why: None,
             hint: None,
+            card: None,
+            risk: None,
             ..line.clone()
         };
         Self {
@@ -99,6 +102,8 @@ impl Exam {
                 ..self.rule.clone()
             },
             situation: None,
+            case_card: None,
+            risk: Some(Risk::LostWrite),
             script,
             ..self.clone()
         }

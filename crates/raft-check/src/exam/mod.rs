@@ -11,6 +11,7 @@ mod exchange;
 mod experiments;
 mod lab_calls;
 mod live_peer;
+mod outcomes;
 mod peer;
 mod repeats;
 mod roles;
@@ -25,16 +26,17 @@ pub(crate) use crashes::name_each_crash_once;
 pub(crate) use experiments::{installs_snapshots, takes_one_entry};
 pub(crate) use repeats::name_each_bug_once;
 
+use crate::consequence::Risk;
 use crate::exam::attempt::{Attempt, StopReason};
 use crate::exam::cases::Case;
 use crate::exam::copies::NodeCopies;
 use crate::exam::repeats::Overlap;
 use crate::exam::script::{Line, Step};
-use crate::message::{Kind, Meaning};
+use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
-use crate::trace::{self, Evidence};
+use crate::trace::{self, Ending};
 use serde::Deserialize;
 
 const ATTEMPTS_MAX: usize = 9;
@@ -46,7 +48,6 @@ const OVERDUE_ATTEMPTS_MIN: usize = 3;
 pub(crate) const JOBS_ADVICE: &str = " If the machine is busy, use `--jobs 1`.";
 
 const INSTALL_SNAPSHOT: &str = "install-snapshot";
-const FOLLOWER_APPLIES: &str = "follower-applies";
 
 const EXAM_FILES: [&str; 7] = [
     include_str!("../../exams/elections.toml"),
@@ -86,6 +87,10 @@ pub(crate) struct Exam {
     /// For a case that overlaps other exams, a sentence that names it.
     #[serde(skip)]
     situation: Option<String>,
+    #[serde(skip)]
+    case_card: Option<String>,
+    /// What is at risk if the exam has no card. With a card, it is for a node that only fails to act.
+    risk: Option<Risk>,
     #[serde(default, deserialize_with = "script::deserialize")]
     script: Vec<Line>,
     /// Why a failure is wrong.
@@ -270,7 +275,7 @@ impl Exam {
                 StopReason::Wrong(text) => {
                     wrong += 1;
                     if wrong == WRONG_ATTEMPTS_MIN {
-                        return Ok(self.broken_outcome(&attempt, text));
+                        return Ok(self.broken_outcome(&attempt, text, Ending::Proof));
                     }
                 }
                 StopReason::Problem(problem) => {
@@ -303,128 +308,6 @@ impl Exam {
     fn follows_restart(&self, line: usize) -> bool {
         let mut steps = self.script[..line].iter().map(|line| &line.step);
         steps.rfind(|step| !matches!(step, Step::Is { .. })) == Some(&Step::Restart)
-    }
-
-    /// A step before the point of the exam has failed.
-    fn blocked_outcome(&self, attempt: &Attempt<'_>, what: &str) -> Outcome {
-        let is_lead = |line: &Line| matches!(line.step, Step::Lead(_));
-        let (before, line) = (&self.script[..attempt.line], &self.script[attempt.line]);
-        let simpler_exam = match before.last().map(|line| &line.step) {
-            _ if is_lead(line) && before.iter().any(is_lead) => Some("second-win"),
-            Some(Step::Send(_, send)) if send.kind == Kind::Snapshot && send.is_late => Some("late-snapshot"),
-            _ => line.step.basic_exam(),
-        };
-        let mut finding = self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, what));
-        finding.trace = None;
-        Outcome {
-            simpler_exam: simpler_exam
-                .filter(|name| *name != self.rule.name)
-                .map(|name| (name.to_owned(), what.to_owned())),
-            ..finding.into()
-        }
-    }
-
-    /// Nearly all attempts have ended at the same step, so their messages say more than advice on timing would.
-    fn interrupted_outcome(&self, attempt: &Attempt<'_>, what: &str, count: usize) -> Outcome {
-        let mut reason = format!("{what}. {count} of {ATTEMPTS_MAX} attempts ended at that step.");
-        if let Some(situation) = &self.situation {
-            reason = format!("{reason} The exam is about this case: {situation}");
-        }
-        let mut finding = self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, reason));
-        finding.trace = None;
-        finding.into()
-    }
-
-    fn overdue_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
-        let Some(kind) = &attempt.unanswered else {
-            return self.broken_outcome(attempt, what);
-        };
-        let reason = format!(
-            "{what} But you sent `{kind}`, which is not in Figure 2, so the checker's peers gave no answer."
-        );
-        self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, reason))
-            .into()
-    }
-
-    fn crashed_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
-        if self.script[0].step == Step::LateInit {
-            return self.broken_outcome(attempt, what);
-        }
-        let rule = Rule {
-            title: "A node must not crash".to_owned(),
-            card: None,
-            ..self.rule.clone()
-        };
-        let finding = Finding::new(
-            &rule,
-            Verdict::Broken,
-            format!("A correct cluster can send these messages. {what}"),
-        );
-        Outcome {
-            finding: self.downgrade_if_guessed(attempt, finding, &what),
-            simpler_exam: None,
-            exam_of_proof: None,
-            overlap: None,
-            failure: what,
-        }
-    }
-
-    fn broken_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
-        let line = &self.script[attempt.line];
-        let mut hint = line.hint.as_ref().unwrap_or(&self.hint).clone();
-        if self.script[..attempt.line]
-            .iter()
-            .any(|line| line.step == Step::Restart)
-        {
-            hint += " If you do, see whether your start loads all of the state, and overwrites none of it afterwards.";
-        }
-        let mut reason = append_sentence(&what, line.why.as_ref().unwrap_or(&self.why));
-        if let Some(situation) = &self.situation {
-            reason = format!("{situation} {reason}");
-        }
-        let finding = Finding {
-            hint: Some(hint),
-            ..Finding::new(&self.rule, Verdict::Broken, reason)
-        };
-        let finding = self.downgrade_if_guessed(attempt, finding, &what);
-        let simpler_exam = self
-            .after
-            .as_deref()
-            .or(line.step.basic_exam().filter(|_| line.step.reveals_log_end()));
-        // Many exams read the commit index from what the node applies, so a bug in applying fails them all.
-        let proof = attempt
-            .proof_event
-            .map(|number| &attempt.wire.event(number).meaning);
-        let exam_of_proof = matches!(proof, Some(Meaning::Applied(..))).then_some(FOLLOWER_APPLIES);
-        let refer = |exam: Option<&str>| {
-            exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken)
-                .map(|name| (name.to_owned(), what.clone()))
-        };
-        Outcome {
-            overlap: self.situation.as_ref().map(|_| Overlap::SameFailure),
-            simpler_exam: refer(simpler_exam),
-            exam_of_proof: refer(exam_of_proof),
-            failure: what,
-            finding,
-        }
-    }
-
-    fn downgrade_if_guessed(&self, attempt: &Attempt<'_>, mut finding: Finding, what: &str) -> Finding {
-        if let Some(doubt) = describe_guesses(attempt.guessed.iter()) {
-            (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(what, &doubt));
-        }
-        self.with_evidence(attempt, finding)
-    }
-
-    fn with_evidence(&self, attempt: &Attempt<'_>, finding: Finding) -> Finding {
-        let evidence = Evidence {
-            transcript: &attempt.wire.transcript,
-            nodes: self.nodes,
-            shown: trace::relevant_events(&attempt.wire.transcript, attempt.proof_event),
-            is_exam: true,
-            index: None,
-        };
-        evidence.attach(finding)
     }
 }
 

@@ -1,5 +1,6 @@
 //! The language of exams. Each line is a step; `exams/README.md` lists them.
 
+use crate::consequence::Risk;
 use crate::message::Kind;
 use crate::spelling::Ability;
 use serde::{Deserialize, Deserializer};
@@ -18,6 +19,8 @@ pub(super) const NEEDED_FOR_ENTRIES: [Ability; 5] = [
 struct Explanation {
     why: String,
     hint: String,
+    card: Option<String>,
+    risk: Option<Risk>,
 }
 
 static EXPLANATIONS: LazyLock<BTreeMap<String, Explanation>> = LazyLock::new(|| {
@@ -28,10 +31,15 @@ static EXPLANATIONS: LazyLock<BTreeMap<String, Explanation>> = LazyLock::new(|| 
 pub(super) struct Line {
     /// The step is the point of the exam. If any other fails, the exam cannot tell.
     pub(super) is_judged: bool,
+    /// The step delivers the message that a node which fails later has mishandled.
+    pub(super) is_cause: bool,
     pub(super) step: Step,
     /// What replaces the exam's `why` and `hint` if this step fails.
     pub(super) why: Option<String>,
     pub(super) hint: Option<String>,
+    /// One of these replaces the exam's `card` and `risk`.
+    pub(super) card: Option<String>,
+    pub(super) risk: Option<Risk>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -272,18 +280,23 @@ pub(super) fn parse(text: &str) -> Result<Vec<Line>, String> {
             (Some(("why", text)), Some(last)) => last.why = Some(text.to_owned()),
             (Some(("hint", text)), Some(last)) => last.hint = Some(text.to_owned()),
             (Some(("see", name)), Some(last)) => {
-                let Explanation { why, hint } =
-                    EXPLANATIONS.get(name).ok_or(format!("no explanation: {name}"))?;
-                (last.why, last.hint) = (Some(why.clone()), Some(hint.clone()));
+                let shared = EXPLANATIONS.get(name).ok_or(format!("no explanation: {name}"))?;
+                (last.why, last.hint) = (Some(shared.why.clone()), Some(shared.hint.clone()));
+                (last.card, last.risk) = (shared.card.clone(), shared.risk);
             }
             _ if line.is_empty() => {}
             _ => {
-                let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
+                let words: Vec<_> = line.trim_start_matches(['!', '>']).split_whitespace().collect();
+                let step = step(&words).ok_or_else(|| format!("not a step: {line}"))?;
+                let is_late = matches!(step, Step::Send(_, send) if send.is_late);
                 script.push(Line {
                     is_judged: line.starts_with('!'),
-                    step: step(&words).ok_or_else(|| format!("not a step: {line}"))?,
+                    is_cause: line.starts_with('>') || is_late || step == Step::Restart,
+                    step,
                     why: None,
                     hint: None,
+                    card: None,
+                    risk: None,
                 });
             }
         }

@@ -85,9 +85,9 @@ impl Refused {
     fn case(self, role: Role, order: Ordering) -> Case {
         let (setup, log) = self.setup();
         let (request, release) = match self {
-            Self::Vote => ("a vote request", "C releases refusals"),
-            Self::Append => ("an append", "C releases refusals"),
-            Self::Snapshot => ("a snapshot", "C refuses the snapshot"),
+            Self::Vote => ("a vote request", "> C releases refusals"),
+            Self::Append => ("an append", "> C releases refusals"),
+            Self::Snapshot => ("a snapshot", "> C refuses the snapshot"),
         };
         let (name, vote) = match role {
             Role::Follower => ("follower", "D sends vote -> granted or ignored"),
@@ -137,6 +137,7 @@ impl Refused {
             {checks}"
         );
         Case {
+            card: None,
             situation: Some(format!(
                 "As a {name}, you got the refusal of {request} that you had sent in an earlier term, with {relation}."
             )),

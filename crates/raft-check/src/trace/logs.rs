@@ -7,8 +7,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const LOG_COLUMNS: i64 = 7;
 
-/// Returns the rows of all nodes after each of the `shown` events, with the columns around `index`.
-pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<Row>> {
+/// What the messages up to an event prove.
+pub(super) struct Moment {
+    pub(super) rows: Vec<Row>,
+    /// Each voter with a candidate that it has voted for in its latest term.
+    pub(super) votes: Vec<(usize, usize)>,
+}
+
+/// Returns the moment of each of the `shown` events, with the columns around `index`.
+pub(super) fn moments(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Moment> {
     let mut run = Run {
         transcript: evidence.transcript,
         is_exam: evidence.is_exam,
@@ -28,11 +35,23 @@ pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<R
     let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - LOG_COLUMNS + 1).max(1);
     // Where nodes disagree about an entry, its command says more than the snapshot around it.
     let disputed = evidence.index.filter(|_| !evidence.is_exam);
-    let rows = |(number, logs): &(usize, Vec<Log>)| {
-        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.uncertain, disputed);
-        logs.iter().zip(&run.logs).map(row).collect()
+    let moment = |(number, logs): &(usize, Vec<Log>)| {
+        let row = |(node, (log, end)): (usize, (&Log, &Log))| {
+            // In an exam, nothing changes a node's log until the next message has reached it.
+            let mut earlier = evidence.transcript.events[..*number].iter();
+            let received = earlier.rposition(|event| event.to == Endpoint::Node(node));
+            let proved_since = received.filter(|_| evidence.is_exam).unwrap_or(*number);
+            log.row(first, proved_since, &end.uncertain, disputed)
+        };
+        let voters = (logs.iter().enumerate()).filter(|(_, log)| log.vote_term >= log.term);
+        Moment {
+            rows: logs.iter().zip(&run.logs).enumerate().map(row).collect(),
+            votes: voters
+                .flat_map(|(voter, log)| log.votes.iter().map(move |candidate| (voter, *candidate)))
+                .collect(),
+        }
     };
-    steps.iter().map(rows).collect()
+    steps.iter().map(moment).collect()
 }
 
 #[derive(Clone, Copy)]
@@ -47,6 +66,9 @@ struct KnownEntry {
 struct Log {
     term: i64,
     leads: bool,
+    /// The latest term in which it has voted, and for whom. A wrong node has several votes.
+    vote_term: i64,
+    votes: Vec<usize>,
     /// The highest term in which it has led, or accepted a leader. Its vote requests up to that are outdated.
     led_term: i64,
     commit: i64,
@@ -55,6 +77,8 @@ struct Log {
     applied: i64,
     /// The last index of a snapshot that it has taken, sent or installed.
     snapshot: i64,
+    /// It has restarted or got another snapshot since, so its own may be gone.
+    is_snapshot_in_doubt: bool,
     entries: BTreeMap<i64, KnownEntry>,
     /// Entries that the node had confirmed, and has just been seen to lack.
     lost: BTreeMap<i64, Entry>,
@@ -76,12 +100,27 @@ impl Log {
         }
     }
 
+    const fn restart(&mut self) {
+        (self.term, self.leads, self.led_term, self.commit, self.applied) = (0, false, 0, 0, 0);
+        self.is_snapshot_in_doubt = true;
+    }
+
     fn commit(&mut self, index: i64) {
         (self.commit, self.commit_max) = (self.commit.max(index), self.commit_max.max(index));
     }
 
     fn note_snapshot(&mut self, index: i64) {
+        self.is_snapshot_in_doubt &= index <= self.snapshot;
         self.snapshot = self.snapshot.max(index);
+    }
+
+    fn note_vote(&mut self, term: i64, candidate: usize) {
+        if term > self.vote_term {
+            (self.vote_term, self.votes) = (term, Vec::new());
+        }
+        if term == self.vote_term && !self.votes.contains(&candidate) {
+            self.votes.push(candidate);
+        }
     }
 
     fn term_at(&self, index: i64) -> Option<i64> {
@@ -161,7 +200,9 @@ impl Log {
             self.store(index, entry, number);
         }
         match request.kind {
-            Kind::Vote => self.mark_lost_from(request.index + 1),
+            Kind::Vote if self.is_snapshot_in_doubt => self.mark_lost_from(request.index + 1),
+            // A node that forgets its snapshot in an election still has it.
+            Kind::Vote => self.mark_lost_from(request.index.max(self.snapshot) + 1),
             Kind::Snapshot => self.note_snapshot(request.index),
             _ => {}
         }
@@ -202,18 +243,18 @@ impl Log {
         }
     }
 
-    /// The row after the event `number`. `uncertain` is from the end of the run.
+    /// `uncertain` is from the end of the run. It does not hide an entry with a proof from `proved_since` on.
     fn row(
         &self,
         first: i64,
-        number: usize,
+        proved_since: usize,
         uncertain: &BTreeSet<(i64, usize)>,
         disputed: Option<i64>,
     ) -> Row {
         let unsigned = |number: i64| u32::try_from(number).unwrap_or(0);
         let cell = |index| {
             let is_proved = |known: &&KnownEntry| {
-                known.proof_event == number || !uncertain.contains(&(index, known.proof_event))
+                known.proof_event >= proved_since || !uncertain.contains(&(index, known.proof_event))
             };
             let known = self.entries.get(&index).filter(is_proved);
             let entry = known.map(|known| &known.entry).or(self.lost.get(&index));
@@ -256,9 +297,9 @@ impl Run<'_> {
         };
         let log = &mut self.logs[node];
         match &event.meaning {
-            Meaning::Restart => {
-                (log.term, log.leads, log.led_term, log.commit, log.applied) = (0, false, 0, 0, 0);
-            }
+            Meaning::Restart => log.restart(),
+            // The old process may have sent more, until it answered.
+            Meaning::Answer(asked, _) if events[*asked].meaning == Meaning::Restart => log.restart(),
             Meaning::TakeSnapshot => log.note_snapshot(log.applied),
             Meaning::State(term, entries) => {
                 *log = Log::default();
@@ -291,7 +332,16 @@ impl Run<'_> {
                 self.logs[node].commit(*index);
                 self.logs[node].note_snapshot(*index);
             }
-            Meaning::Request(request) => log.on_request_sent(request, number),
+            Meaning::Request(request) => {
+                log.on_request_sent(request, number);
+                match (request.kind, event.to) {
+                    (Kind::Vote, _) => log.note_vote(request.term, node),
+                    (Kind::Snapshot, Endpoint::Node(to)) if event.is_delivered => {
+                        (self.logs.get_mut(to).into_iter()).for_each(|log| log.is_snapshot_in_doubt = true);
+                    }
+                    _ => {}
+                }
+            }
             Meaning::Reply(reply) => self.learn_reply(node, reply, number),
             _ => {}
         }
@@ -317,6 +367,11 @@ impl Run<'_> {
         log.advance_term(reply.term.unwrap_or(0));
         // In a cluster run, several requests are on their way at once.
         let is_paired = reply.is_paired || self.is_exam;
+        if let (Kind::Vote, Some(true), Endpoint::Node(candidate), true) =
+            (request.kind, reply.is_success, asked.from, is_paired)
+        {
+            log.note_vote(request.term, candidate);
+        }
         if !is_paired || reply.error.is_some() || request.term < log.term || reply.request < log.set_at_event
         {
             return;

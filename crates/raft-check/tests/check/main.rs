@@ -1,5 +1,6 @@
 //! Tests the checker on our own core, in virtual time.
 
+mod panels;
 mod pictures;
 mod planted;
 mod spellings;
@@ -84,7 +85,9 @@ fn each_rule_that_is_switched_off_fails_the_exam_that_names_it() {
     let mut missed = Vec::new();
     for exam in exams() {
         for rule in &exam.mutants {
-            let report = report(&without(rule), &[&exam.name]);
+            let core = panels::watched(without(rule));
+            let report = report(&core, &[&exam.name]);
+            missed.extend(panels::false_panels(&core, &report.exams, true));
             match report.exams.first() {
                 Some(finding) if finding.verdict == Verdict::Broken => {
                     let trace = finding.trace.as_ref().unwrap();
@@ -148,14 +151,6 @@ fn cluster_run_names_the_property_that_is_violated() {
             findings.any(|finding| finding.verdict == Verdict::Broken && finding.rule.title.contains(title)),
             "{rule}"
         );
-    }
-}
-
-#[test]
-fn cards_of_exams_are_in_break_raft() {
-    let cards = include_str!("../../../../web/gallery/cards.txt");
-    for card in exams().into_iter().filter_map(|exam| exam.card) {
-        assert!(cards.contains(&format!("card: {card}\n")), "{card}");
     }
 }
 

@@ -163,7 +163,7 @@ fn named_entry_of_a_cluster_run_is_in_the_log_of_the_accused_node() {
 fn entries_that_may_be_gone_are_unknown_after_their_last_proof() {
     let trace = trace(&without("truncates_only_on_conflict"), "late-append").unwrap();
     let own: Vec<_> = trace.steps.iter().map(|step| terms(&step.rows[0])).collect();
-    assert_eq!(own, ["", "2 2", "2 ?", "2 ?", "2 ?", "2 x"]);
+    assert_eq!(own, ["", "2 2", "2 2", "2 ?", "2 ?", "2 x"]);
 }
 
 #[test]

@@ -5,6 +5,7 @@ use raft_check::reference::{Node, Settings};
 use raft_check::{Launch, Nodes, Output, Problem};
 use serde_json::Value;
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -20,6 +21,38 @@ pub(crate) struct Core {
     /// A voter's reply has `voted_for` instead of `vote_granted`.
     pub(crate) names_its_choice: bool,
     pub(crate) starts: AtomicU64,
+    /// After this many starts of nodes, each exam's node ends when it gets its n-th line.
+    pub(crate) crash: Option<(u64, usize)>,
+    /// If present, gets each line of the first node, with its states before and after.
+    pub(crate) history: Option<Mutex<Vec<(String, [State; 2])>>>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct State {
+    pub(crate) term: u64,
+    pub(crate) leads: bool,
+    pub(crate) vote: Option<u32>,
+    pub(crate) commit: u64,
+    pub(crate) snapshot: u64,
+    /// The term at each index that the log has.
+    pub(crate) terms: BTreeMap<u64, u64>,
+}
+
+impl State {
+    fn of(node: &Node) -> Self {
+        node.core().map_or_else(Self::default, |core| {
+            let log = core.log();
+            let term_at = |index| Some((index, log.term_at(raft::Index(index))?.0));
+            Self {
+                term: core.term().0,
+                leads: core.role() == raft::Role::Leader,
+                vote: core.vote().map(|node| node.0),
+                commit: core.commit_index().max(core.applied_index()).0,
+                snapshot: log.base().index.0,
+                terms: (1..=log.last().index.0).filter_map(term_at).collect(),
+            }
+        })
+    }
 }
 
 impl Default for Core {
@@ -31,6 +64,8 @@ impl Default for Core {
             translator: |_, _| true,
             names_its_choice: false,
             starts: AtomicU64::new(0),
+            crash: None,
+            history: None,
         }
     }
 }
@@ -40,6 +75,7 @@ struct VirtualNodes<'a> {
     now: Duration,
     nodes: BTreeMap<usize, Node>,
     outputs: VecDeque<(usize, String)>,
+    lines_until_crash: Option<usize>,
 }
 
 impl Launch for Core {
@@ -49,6 +85,9 @@ impl Launch for Core {
             now: Duration::ZERO,
             nodes: BTreeMap::new(),
             outputs: VecDeque::new(),
+            lines_until_crash: (self.crash)
+                .filter(|(starts, _)| self.starts.load(Ordering::Relaxed) >= *starts)
+                .map(|(_, lines)| lines),
         })
     }
 }
@@ -73,7 +112,14 @@ impl VirtualNodes<'_> {
         let Some(running) = self.nodes.get_mut(&node) else {
             return;
         };
-        for line in running.handle(self.now, line) {
+        let before = (node == 0 && self.core.history.is_some()).then(|| State::of(running));
+        let outputs = running.handle(self.now, line);
+        if let Some((history, before)) = self.core.history.as_ref().zip(before) {
+            let states = [before, State::of(running)];
+            let lines = line.into_iter().chain(outputs.iter().map(String::as_str));
+            (history.lock().unwrap()).extend(lines.map(|line| (line.to_owned(), states.clone())));
+        }
+        for line in outputs {
             self.outputs
                 .extend(self.translate(&line, true).map(|line| (node, line)));
         }
@@ -98,6 +144,10 @@ impl Nodes for VirtualNodes<'_> {
     }
 
     fn send(&mut self, node: usize, line: &str) {
+        self.lines_until_crash = self.lines_until_crash.map(|lines| lines.saturating_sub(1));
+        if self.lines_until_crash == Some(0) {
+            self.nodes.clear();
+        }
         if let Some(line) = self.translate(line, false) {
             self.run(node, Some(&line));
         }
@@ -108,6 +158,11 @@ impl Nodes for VirtualNodes<'_> {
             if let Some((node, line)) = self.outputs.pop_front() {
                 self.now += Duration::from_micros(200);
                 return Ok(Some((node, Output::Line(line))));
+            }
+            if self.lines_until_crash == Some(0) {
+                // The report would name equal crashes only once.
+                let status = format!("exit status: {}", self.core.starts.load(Ordering::Relaxed));
+                return Ok(Some((0, Output::Exit(status))));
             }
             let due = self
                 .nodes

@@ -14,6 +14,7 @@ use course::Course;
 use names::Names;
 use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
 use raft_tape::Trace;
+use raft_tape::trace::Outline;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -201,13 +202,13 @@ fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
     Ok(report?)
 }
 
-/// A trace with the optional fields by which the page labels its picture.
+/// A trace with the optional fields from which the page draws its strip.
 #[derive(serde::Serialize)]
 struct TraceFile<'a> {
     #[serde(flatten)]
     trace: &'a Trace,
-    node_ids: &'a [String],
-    named_entry: Option<(usize, u32)>,
+    #[serde(flatten)]
+    outline: &'a Outline,
 }
 
 /// Returns the file of each exam that has a trace, and the first error.
@@ -222,8 +223,7 @@ fn save_traces(report: &Report, names: &Names, directory: &Path) -> (report::Tra
             .collect();
         let file = TraceFile {
             trace,
-            node_ids: &names.ids,
-            named_entry: exam.named_entry,
+            outline: &exam.outline,
         };
         let bytes = serde_json::to_vec(&file).unwrap_or_default();
         match std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, bytes)) {

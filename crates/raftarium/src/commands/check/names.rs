@@ -7,7 +7,23 @@ const LETTERS: [&str; 5] = ["A", "B", "C", "D", "E"];
 /// The width of the sender and the receiver in a line of [`Finding::messages`].
 const ROUTE_WIDTH: usize = 13;
 /// After these words, "A" at the start of a sentence is a node, and not the article.
-const WORDS_AFTER_NODE: [&str; 5] = [" and ", " voted ", " announced ", " applied ", "'s "];
+const WORDS_AFTER_NODE: [&str; 15] = [
+    " and ",
+    " voted ",
+    " announced ",
+    " applied ",
+    "'s ",
+    " asks ",
+    " sends ",
+    " grants ",
+    " accepts ",
+    " refuses ",
+    " answers ",
+    " hands ",
+    " loads ",
+    " restarts ",
+    " takes ",
+];
 /// The rest of a line after these is what the program has written.
 const PROGRAM_OUTPUT_PREFIXES: [&str; 2] = ["with an error: ", "The last one was: "];
 
@@ -52,6 +68,10 @@ impl Names {
             if let Some((from, text)) = answer.split_once(':') {
                 *answer = format!("{}:{text}", self.in_route(from));
             }
+        }
+        finding.outline.node_ids.clone_from(&self.ids);
+        for panel in &mut finding.outline.panels {
+            panel.says = self.in_text(&panel.says, has_node_a);
         }
         if let Some(trace) = &mut finding.trace {
             trace.hint.iter_mut().chain([&mut trace.reason]).for_each(in_text);

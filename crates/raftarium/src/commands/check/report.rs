@@ -116,6 +116,9 @@ fn print_broken(exam: &Finding, part: Option<String>, stderr: &mut ShownStderrLi
     if let Some(hint) = &exam.hint {
         say!("  Likely cause: {hint}");
     }
+    if let Some(consequence) = &exam.consequence {
+        say!("  Why it matters: {consequence}");
+    }
 }
 
 fn print_commands(exam: &Finding, subject: &str, traces: &Traces) {

@@ -59,6 +59,7 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
         "n2 -> n1",
         "You refused n2's append.",
         "Likely cause: You cut the log",
+        "Why it matters: The card \"A late message\" shows our Raft with the same mistake.",
         "See it: raftarium open late-append.trace",
     ] {
         assert!(ran.out.contains(text), "{text}: {}", ran.out);
@@ -71,10 +72,17 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
     let trace = std::fs::read_to_string(directory.join("late-append.trace")).unwrap();
     assert!(ran.out.contains("BROKEN") && trace.contains("entry 3"));
     assert!(raft_tape::Trace::is_trace(trace.as_bytes()));
-    for text in ["n2 -> n1", r#""node_ids":["n1","n2","#, r#""named_entry":[0,2]"#] {
+    for text in [
+        "n2 -> n1",
+        r#""node_ids":["n1","n2","#,
+        r#""named_entry":[0,2]"#,
+        "n2 sends you entry 1",
+    ] {
         assert!(trace.contains(text), "{text}: {trace}");
     }
-    assert!(!(ran.out + &trace).contains("You cut the log"));
+    for hint in ["You cut the log", "The card", "cut-too-much"] {
+        assert!(!ran.out.contains(hint) && !trace.contains(hint), "{hint}");
+    }
 }
 
 #[test]
