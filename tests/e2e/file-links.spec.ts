@@ -65,5 +65,7 @@ test("trace links to its card in the same file", async ({ lab, page }) => {
   await page.goto(`${address}?seed=2a`);
   await expect(lab.nodes().first()).toBeVisible();
   await drop(lab, [{ name: "late-append.trace", content: readFileSync(new URL("late-append.trace", import.meta.url), "utf8") }]);
-  await expect(page.locator("[data-card]")).toHaveJSProperty("href", `${address}#gallery/cut-too-much`);
+  await page.locator("[data-card]").click();
+  await expect.poll(() => page.url()).toContain(address);
+  await expect(page.locator(".course")).toHaveAttribute("data-tour", "cut-too-much");
 });

@@ -123,8 +123,8 @@ test("check", async ({ page }, info) => {
 
 // The command above wrote pictures.trace. A new trace would have other times.
 test("trace", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 1024, height: 470 });
+  await page.setViewportSize({ width: 1024, height: 720 });
   await openFile(lab, "late-append.trace", readFileSync(inRepository("tests/e2e/pictures.trace"), "utf8"));
-  await expect(page.locator("[data-json]")).toContainText('"success":false');
+  await expect(page.locator("[data-card]")).toBeVisible();
   await save(page, "trace", await figure(page, '[data-dialog="trace"]'));
 });

@@ -43,7 +43,7 @@ const FURTHER_PLACES: Place[] = [
   }),
   dialog("branches"),
   dialog("summary"),
-  dropped("trace", "late-append.trace", readFileSync(new URL("late-append.trace", import.meta.url), "utf8")),
+  dropped("trace", "late-vote.trace", readFileSync(new URL("late-vote.trace", import.meta.url), "utf8")),
   dropped("errors in a lesson", "lesson.txt", "chapter: mine\ntitle: Mine\n\nstop: first\nwait: nothing\n"),
   opened("verdict", "[data-framed]", async (lab) => {
     await address("", "rules/commit", '[data-rule="commit"]').go(lab);

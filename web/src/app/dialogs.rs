@@ -23,7 +23,7 @@ use crate::features::tour::chapters::chapters;
 use crate::features::tour::glossary::glossary;
 use crate::features::tour::lesson::errors_view;
 use crate::features::tour::recap::recap;
-use crate::features::trace::view::TracePage;
+use crate::features::trace;
 use crate::i18n;
 use crate::ui::dialogs::{CopyDialog, Partition};
 use crate::ui::widgets::Switch;
@@ -113,8 +113,13 @@ impl App {
                 strip.view(page, remark.unwrap_or_default(), &link.callback(Msg::Strip))
             }
             FullPage::Trace => {
-                let (trace, labels) = self.panels.trace.clone()?;
-                html! { <TracePage {trace} {labels} onclose={page.onleave()} /> }
+                let (trace, outline) = &**self.panels.trace.as_ref()?;
+                let card = gallery::single(
+                    &self.visit.cards,
+                    trace.card.as_deref(),
+                    link.callback(Msg::Gallery),
+                );
+                trace::view::page(trace, outline, card, page.onleave())
             }
         })
     }

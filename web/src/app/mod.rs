@@ -27,7 +27,7 @@ use crate::features::client::state::{self as client, CommandForm};
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::view::GalleryAction;
 use crate::features::given::state::{self as given, Editor};
-use crate::features::layout::{FullPage, Panel, TraceLabels, is_compact};
+use crate::features::layout::{FullPage, Panel, is_compact};
 use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
@@ -55,7 +55,7 @@ use raft_lab::modes::presentation::{self, Section};
 use raft_lab::visit::Visit;
 use raft_lab::visit::host::{File, Timer};
 use raft_lab::visit::start::Start;
-use raft_tape::Trace;
+use raft_tape::trace::{Outline, Trace};
 use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -144,7 +144,7 @@ struct Panels {
     logs: Editor,
     rules: RulesPanel,
     strip: StripPage,
-    trace: Option<(Rc<Trace>, TraceLabels)>,
+    trace: Option<Rc<(Trace, Outline)>>,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -214,6 +214,12 @@ impl Component for App {
             let visibility = app.visibility();
             app.live.start(&mut app.visit.lab, visibility);
         }
+        let scope = link.clone();
+        nouns::set_repaint(Callback::from(move |()| {
+            if let Some(app) = scope.get_component() {
+                nouns::paint(&app.visit.lab, &app.shown.caption.about);
+            }
+        }));
         let clicks = first_picture::take_over(&mut app.visit.lab);
         app.apply(clicks);
         app.follow();

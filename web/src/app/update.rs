@@ -210,9 +210,10 @@ impl App {
             Request::OpenSection(section) => self.visit.open_section(section),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
-            Request::OpenTrace(trace, labels) => {
-                (self.panels.trace, layout.full_page) = (Some((trace, labels)), Some(FullPage::Trace));
+            Request::OpenTrace(trace) => {
+                (self.panels.trace, layout.full_page) = (Some(trace), Some(FullPage::Trace));
                 layout.overlay = None;
+                self.visit.fetch_cards();
             }
             Request::CopyRunLink => {
                 layout.overlay = None;

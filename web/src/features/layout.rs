@@ -37,13 +37,3 @@ pub fn zoom() -> f64 {
         _ => 1.0,
     }
 }
-
-/// The optional fields that a file has next to those of its trace.
-#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Deserialize)]
-#[serde(default)]
-pub struct TraceLabels {
-    /// What the program calls each node. Without these, the texts have letters and "you".
-    pub(super) node_ids: Vec<String>,
-    /// The row and the index of the entry that the reason names.
-    pub(super) named_entry: Option<(usize, u32)>,
-}

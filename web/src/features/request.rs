@@ -1,6 +1,6 @@
 //! What a feature can ask of the shell around it.
 
-use crate::features::layout::{FullPage, Overlay, Panel, TraceLabels};
+use crate::features::layout::{FullPage, Overlay, Panel};
 use crate::i18n::Language;
 use raft_lab::Selection;
 use raft_lab::command::Command;
@@ -9,7 +9,7 @@ use raft_lab::modes::presentation::Section;
 use raft_lab::story::why::Question;
 use raft_lab::visit::route::Route;
 use raft_sim::{Action, EventId, NodeId, Recording};
-use raft_tape::Trace;
+use raft_tape::trace::{Outline, Trace};
 use std::rc::Rc;
 use web_sys::Blob;
 
@@ -56,7 +56,7 @@ pub enum Request {
     /// Replace the run with a recording, at this event.
     OpenRun(Box<Recording>, Option<EventId>),
     OpenIncident(Vec<u8>),
-    OpenTrace(Rc<Trace>, TraceLabels),
+    OpenTrace(Rc<(Trace, Outline)>),
     /// Copy a link to the run on the stage, whatever else is in sight.
     CopyRunLink,
     /// Show a confirmation that disappears after a few seconds.

@@ -2,7 +2,8 @@
 
 use raft_sim::{Letter, NodeId, Settings, letter, node_name};
 
-const CHARS_MAX: usize = 3;
+/// Longer names do not fit into a disc.
+pub(crate) const CHARS_MAX: usize = 3;
 
 /// Returns the text, and its share of the usual font size. No two nodes get the same text.
 pub(crate) fn badge(name: Letter) -> (String, f64) {

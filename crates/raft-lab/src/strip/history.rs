@@ -147,6 +147,7 @@ fn panel(cluster: &Cluster, term: Term) -> Panel {
         let is_stopped = node.running == Running::Stopped;
         Row {
             node: node.id,
+            foreign_name: None,
             term: node.status.term.0,
             leads: node.status.role == Role::Leader && !is_stopped,
             is_stopped,

@@ -4,7 +4,9 @@ use super::facts::Focus;
 use super::texts;
 use crate::story::entry::short_content;
 use crate::topology::membership::{Membership, has_been_member};
-use raft_sim::{Cluster, EntryView, Event, EventKind, Index, NodeId, NodeView, Observed, Role, Running};
+use raft_sim::{
+    Cluster, EntryView, Event, EventKind, Index, NodeId, NodeView, Observed, Role, Running, node_name,
+};
 
 /// Longer logs are folded.
 const COLUMNS_MAX: usize = 6;
@@ -25,6 +27,8 @@ pub struct Logs {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     pub node: NodeId,
+    /// The name of a node that is not ours. Its term is 0 while no message has shown it.
+    pub foreign_name: Option<String>,
     pub term: u64,
     pub leads: bool,
     pub is_stopped: bool,
@@ -47,6 +51,12 @@ pub struct Cell {
     pub is_followed: bool,
     /// `true` for an entry that the node had in the panel before, and no longer has.
     pub is_lost: bool,
+}
+
+impl Row {
+    pub fn name(&self) -> String {
+        (self.foreign_name.clone()).unwrap_or_else(|| node_name(self.node).to_string())
+    }
 }
 
 impl Logs {
@@ -94,6 +104,7 @@ impl Logs {
             }
             Row {
                 node: node.id,
+                foreign_name: None,
                 term: node.status.term.0,
                 leads: node.status.role == Role::Leader && node.running != Running::Stopped,
                 is_stopped: node.running == Running::Stopped,

@@ -13,6 +13,7 @@ mod summary;
 #[cfg(test)]
 pub(crate) mod tests;
 mod texts;
+pub mod trace;
 
 use crate::conditions::deviations::Deviations;
 use crate::i18n::{Language, language};

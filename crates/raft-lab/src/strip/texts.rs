@@ -649,3 +649,5 @@ pub(super) fn voted(candidates: &[NodeId]) -> String {
     let candidates = names(candidates).join(", ");
     say!("voted {candidates}", "wählte {candidates}")
 }
+
+pub(super) const MISHANDLED: Text = Text::new("mishandled", "falsch behandelt");

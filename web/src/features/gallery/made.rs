@@ -4,6 +4,7 @@
 use crate::browser::set_timeout;
 use crate::features::gallery::picture::Picture;
 use crate::i18n::language;
+use raft_lab::modes::card::Card;
 use raft_sim::SortedMap;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -26,6 +27,13 @@ fn key(name: &str) -> (usize, String) {
 /// Returns a card's picture, or `None` if it has not been created.
 pub fn made(name: &str) -> Option<Rc<Picture>> {
     PICTURE_CACHE.with_borrow(|made| made.get(&key(name)).cloned().flatten())
+}
+
+/// Returns a card's picture, and creates it if that has not been done.
+pub fn made_now(card: &Card) -> Option<Rc<Picture>> {
+    PICTURE_CACHE.with_borrow_mut(|made| {
+        (made.get_or_insert_with(key(&card.name), || Picture::of(card).map(Rc::new))).clone()
+    })
 }
 
 /// Creates the missing pictures of these cards one by one, and renders the component again after each.

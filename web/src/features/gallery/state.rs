@@ -1,6 +1,7 @@
 //! What the buttons of Break Raft do.
 
-use crate::features::gallery::view::{CardDialog, Gallery, GalleryAction};
+use crate::features::gallery::made::made_now;
+use crate::features::gallery::view::{CardDialog, Gallery, GalleryAction, card_view};
 use crate::features::page::Page;
 use crate::features::request::Reply;
 use raft_lab::modes::place::{Place, Step};
@@ -28,6 +29,13 @@ pub fn update(action: GalleryAction, visit: &mut Visit) -> Reply {
 /// The page with all cards, below an invitation.
 pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<GalleryAction>) -> Html {
     html! { <Gallery cache={cards.clone()} {invitation} {onpress} onclose={page.onleave()} /> }
+}
+
+/// The card with this name, as the list shows it. `None` until the cards are loaded.
+pub fn single(cards: &Cards, name: Option<&str>, onpress: Callback<GalleryAction>) -> Option<Html> {
+    let Cards::Loaded(cards) = cards else { return None };
+    let card = cards.iter().find(|card| Some(&card.name[..]) == name)?;
+    Some(card_view(card, made_now(card).as_deref(), &onpress))
 }
 
 /// The dialog about the rule of the open card.

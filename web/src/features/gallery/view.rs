@@ -62,7 +62,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
             let group = |cards: &[Rc<Card>]| {
                 html! { <>
                     <h3 class="cards-topic">{ cards[0].topic.as_ref().map(|topic| topic.plain(i18n::language())) }</h3>
-                    <ol class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ol>
+                    <ol class="cards">{ for cards.iter().map(|card| card_view(card, made(&card.name).as_deref(), onpress)) }</ol>
                 </> }
             };
             cards
@@ -82,13 +82,17 @@ pub fn Gallery(props: &GalleryProps) -> Html {
 }
 
 /// A card in the list: picture, title, question and source of the rule. None of them answers the bet.
-fn card_view(card: &Rc<Card>, onpress: &Callback<GalleryAction>) -> Html {
-    let (shared, picture) = (Rc::clone(card), made(&card.name));
+pub(super) fn card_view(
+    card: &Rc<Card>,
+    picture: Option<&Picture>,
+    onpress: &Callback<GalleryAction>,
+) -> Html {
+    let shared = Rc::clone(card);
     let onclick = onpress.reform(move |_: MouseEvent| GalleryAction::Begin(Rc::clone(&shared)));
     html! {
         <li key={card.name.clone()}>
             <button type="button" class="run-card" data-card={card.name.clone()} {onclick}>
-                { drawing(picture.as_deref()) }
+                { drawing(picture) }
                 <b>{ card.chapter.title.plain(i18n::language()) }</b>
                 <span class="run-says">{ card.chapter.summary.plain(i18n::language()) }</span>
                 <span class="run-foot">

@@ -23,7 +23,7 @@ const ALONE_WIDTH_MIN: f64 = 640.0;
 const ROW_WIDTH_MAX: f64 = 1_700.0;
 
 pub(super) fn svg(strip: &Strip) -> Option<String> {
-    let (layout, count) = (Layout::of(strip, fonts::width), strip.panels.len());
+    let (layout, count) = (Layout::of(&strip.panels, fonts::width), strip.panels.len());
     let content_width = layout.size.width.max(if count > 1 {
         CONTENT_WIDTH_MIN
     } else {

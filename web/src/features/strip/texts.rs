@@ -1,10 +1,9 @@
 //! Texts of the page of a strip.
 
-use crate::i18n::{self, Text};
+use crate::i18n::Text;
 use raft_lab::say;
 use raft_lab::strip::Strip;
-use raft_lab::strip::logs::Logs;
-use raft_sim::{Term, node_name};
+use raft_sim::Term;
 
 pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");
 pub(super) const WITH_YOURS: Text = Text::new("With your Raft", "Mit deinem Raft");
@@ -35,21 +34,6 @@ fn omitted(panels: usize) -> String {
             "Frühere Bilder ausgelassen: {panels}."
         ),
     }
-}
-
-/// The picture in words, for a screen reader.
-pub(super) fn logs(logs: &Logs) -> String {
-    let mut text = String::new();
-    for row in &logs.rows {
-        let mut parts = row.labels.clone();
-        parts.extend(row.leads.then(|| "Leader".to_owned()));
-        for cell in row.cells.iter().filter(|cell| !cell.is_lost) {
-            let term = cell.entry.as_ref().map(|entry| i18n::term(entry.id.term.0));
-            parts.push(format!("{} {}", cell.text, term.unwrap_or_default()));
-        }
-        text += &format!("{}: {}. ", node_name(row.node), parts.join(", "));
-    }
-    text
 }
 
 /// The sentences of the key.

@@ -1,25 +1,16 @@
-//! The panels side by side, or on a phone below each other.
+//! The page of a strip: its panels, their key, and what can be done with them.
 
-use crate::browser::fonts;
 use crate::features::page::Page;
 use crate::features::strip::key::key;
 use crate::features::strip::state::{Msg, StripPage};
 use crate::features::strip::texts;
 use crate::i18n::{self, Text};
-use crate::stage::board::panel::{self, Layout};
-use crate::stage::scene::hue;
+use crate::stage::board::panel::view::Panels;
 use crate::ui::cards_page::CardsPage;
-use crate::ui::geometry::decimal;
 use raft_lab::command::Command;
+use raft_lab::strip::Kind;
 use raft_lab::strip::history::Verdict;
-use raft_lab::strip::{Kind, Panel, Strip};
-use std::rc::Rc;
 use yew::prelude::*;
-
-/// The widest logs that fit into a quarter, a third and a half of a laptop's window.
-const QUARTER_WIDTH_MAX: f64 = 320.0;
-const THIRD_WIDTH_MAX: f64 = 440.0;
-const HALF_WIDTH_MAX: f64 = 680.0;
 
 impl StripPage {
     /// `remark` is what the verdict adds, such as the result of a bet.
@@ -78,54 +69,9 @@ impl StripPage {
         html! {
             <CardsPage key={occurs.unwrap_or_default()} name="strip" title={strip.title.clone()} {says} {occurs} onclose={page.onleave()}>
                 <p class="strip-rules">{ strip.rules.join("\n") }</p>
-                <Panels strip={Rc::clone(strip)} send={send.clone()} />
+                <Panels panels={strip.panels.clone()} ongo={send.reform(Msg::GoTo)} />
                 <div class="strip-foot"><p>{ key(strip) }</p>{ for buttons }</div>
             </CardsPage>
         }
-    }
-}
-
-#[derive(Properties)]
-struct PanelsProps {
-    strip: Rc<Strip>,
-    send: Callback<Msg>,
-}
-
-impl PartialEq for PanelsProps {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.strip, &other.strip)
-    }
-}
-
-/// A component, so that the progress of a search does not draw the logs again.
-#[component]
-fn Panels(PanelsProps { strip, send }: &PanelsProps) -> Html {
-    let layout = Layout::of(strip, fonts::width);
-    let (width, height) = (layout.size.width, layout.size.height);
-    let wide = match width {
-        ..=QUARTER_WIDTH_MAX => None,
-        ..=THIRD_WIDTH_MAX => Some("third"),
-        ..=HALF_WIDTH_MAX => Some("half"),
-        _ => Some("full"),
-    };
-    let item = |(position, panel): (usize, &Panel)| {
-        html! {
-            <li data-strip-panel={panel.event.0.to_string()} data-framed={panel.frame.map(|_| "true")} data-hue={hue(panel.term).to_string()}>
-                <button type="button" data-command="strip-panel" title={i18n::GO_THERE.now()} onclick={send.reform(move |_| Msg::GoTo(position))}>
-                    <span class="strip-head"><b>{ i18n::term(panel.term) }</b>{ " " }{ panel.frame }</span>
-                    <svg width={decimal(width * Layout::SCALE_MAX, 0)} viewBox={format!("0 0 {} {}", decimal(width, 1), decimal(height, 1))} aria-hidden="true">
-                        { Html::VRef(panel::draw(panel, &layout).into()) }
-                    </svg>
-                    <span class="strip-says">{ &panel.says }</span>
-                    <span class="strip-why">{ &panel.why }</span>
-                </button>
-                <span class="unseen">{ texts::logs(&panel.logs) }</span>
-            </li>
-        }
-    };
-    html! {
-        <ol class="strip" data-count={strip.panels.len().to_string()} data-wide={wide}>
-            { for strip.panels.iter().enumerate().map(item) }
-        </ol>
     }
 }

@@ -17,11 +17,11 @@ pub fn open(bytes: &[u8]) -> Result<Request, String> {
         .filter(|text| text.len() <= Trace::BYTES_MAX);
     let json = text.and_then(|text| js_sys::JSON::parse(text.trim_start_matches('\u{feff}')).ok());
     let read = |json: wasm_bindgen::JsValue| {
-        let labels = serde_wasm_bindgen::from_value(json.clone()).ok()?;
+        let outline = serde_wasm_bindgen::from_value(json.clone()).ok()?;
         let trace = serde_wasm_bindgen::from_value::<Trace>(json).ok()?;
         trace
             .is_valid()
-            .then(|| Request::OpenTrace(Rc::new(trace), labels))
+            .then(|| Request::OpenTrace(Rc::new((trace, outline))))
     };
     json.and_then(read).ok_or_else(|| texts::UNREADABLE.to_owned())
 }

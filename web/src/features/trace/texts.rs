@@ -7,24 +7,26 @@ pub(super) const UNREADABLE: Text = Text::new(
     "This trace is damaged, or from a later version. Run the check again.",
     "Dieser Trace ist beschädigt oder stammt aus einer neueren Version. Starte die Prüfung noch einmal.",
 );
-pub(super) const MESSAGES: Text = Text::new("Messages", "Nachrichten");
+pub(super) const KEY: Text = Text::new(
+    "The logs show only what the messages prove. Filled: this node takes it for committed. Struck: lost. “?”: not shown by any message.",
+    "Die Logs zeigen nur, was die Nachrichten beweisen. Gefüllt: Dieser Knoten hält es für committet. Durchgestrichen: verloren. „?“: aus keiner Nachricht bekannt.",
+);
 pub(super) const LIKELY_CAUSE: Text = Text::new("Likely cause:", "Wahrscheinliche Ursache:");
-pub(super) const CARD: Text = Text::new(
-    "See what happens without this rule",
-    "Ansehen, was ohne diese Regel passiert",
+pub(super) const WHY_IT_MATTERS: Text = Text::new("Why it matters:", "Die Folge:");
+pub(super) const SAME_MISTAKE: Text = Text::new(
+    "Our Raft with the same mistake",
+    "Unser Raft mit demselben Fehler",
 );
-pub(super) const EXAM_HELP: Text = Text::new(
-    "The first row is your node. The logs show what the messages so far prove.",
-    "Die erste Zeile ist dein Knoten. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
+pub(super) const RELATED_MISTAKE: Text = Text::new(
+    "Our Raft with a related mistake",
+    "Unser Raft mit einem verwandten Fehler",
 );
-pub(super) const CLUSTER: Text = Text::new(
-    "All nodes are yours. The logs show what the messages so far prove.",
-    "Alle Knoten sind deine. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
+pub(super) const STDERR: Text = Text::new("Standard error before it:", "Standardfehlerausgabe davor:");
+pub(super) const LAST_STDERR: Text = Text::new(
+    "The last lines on standard error",
+    "Das Ende der Standardfehlerausgabe",
 );
-pub(super) const STDERR: Text = Text::new("Standard error before it", "Standardfehlerausgabe davor");
 
-pub(super) fn message_at(ms: u32) -> String {
-    say!("The message, after {ms} ms", "Die Nachricht, nach {ms} ms")
+pub(super) fn all_messages(count: usize) -> String {
+    say!("Messages ({count})", "Nachrichten ({count})")
 }
-/// The user's node, as the messages of a trace call it. They are always in English.
-pub(super) const YOU: &str = "you";

@@ -1,125 +1,67 @@
-//! The page of a trace: its messages, and the log board after the selected one.
+//! The page of a trace: a strip of what the node did, the card that shows why it matters, and all messages.
 
-use crate::browser::address;
-use crate::features::layout::TraceLabels;
-use crate::features::layout::is_compact;
 use crate::features::trace::texts;
-use crate::stage::board::thumbnail::Thumbnail;
-use crate::stage::layout::count_as_f64;
-use crate::stage::svg::set;
+use crate::stage::board::panel::view::Panels;
 use crate::ui::cards_page::CardsPage;
-use crate::ui::geometry::Rect;
-use raft_tape::Trace;
-use raft_tape::trace::Step;
-use std::rc::Rc;
-use web_sys::Element;
+use raft_lab::strip::trace::panels;
+use raft_tape::trace::{Outline, Step, Trace};
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-pub struct TraceProps {
-    pub trace: Rc<Trace>,
-    pub labels: TraceLabels,
-    pub onclose: Callback<()>,
-}
+/// In a reason, these words are followed by lines of standard error, which have this indentation.
+const STDERR_HEADING: &str = " Its last lines on standard error:";
+const STDERR_INDENT: &str = "    ";
 
-#[component]
-pub fn TracePage(
-    TraceProps {
-        trace,
-        labels,
-        onclose,
-    }: &TraceProps,
-) -> Html {
-    // The last message is the proof.
-    let chosen = use_state(|| usize::MAX);
-    let selected = (*chosen).min(trace.steps.len().saturating_sub(1));
-    let list = use_node_ref();
-    {
-        let (list, chosen) = (list.clone(), chosen.clone());
-        use_effect_with(trace.clone(), move |_| {
-            chosen.set(usize::MAX);
-            // `scrollIntoView` would scroll the page too, and hide its heading on a phone.
-            if let Some(list) = list.cast::<Element>() {
-                list.set_scroll_top(list.scroll_height());
-            }
-        });
-    }
-    // Radio buttons bring the arrow keys with them.
-    let line = |(number, step): (usize, &Step)| {
-        let chosen = chosen.clone();
-        let onchange = Callback::from(move |_: Event| chosen.set(number));
-        html! {
-            <label data-step={(number + 1).to_string()} data-proof={(number + 1 == trace.steps.len()).then_some("true")}>
-                <input type="radio" name="step" checked={number == selected} {onchange} />
-                <b>{ step.route.replace("->", "\u{2192}") }</b>
-                <span>{ &step.text }</span>
-            </label>
+pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callback<()>) -> Html {
+    let (mut says, mut stderr) = (String::new(), String::new());
+    for line in trace.reason.lines() {
+        match line.strip_prefix(STDERR_INDENT) {
+            Some(line) => stderr += &format!("{line}\n"),
+            None => says += &format!("{} ", line.replace(STDERR_HEADING, "").trim()),
         }
+    }
+    let mistake = if outline.has_same_mistake {
+        texts::SAME_MISTAKE
+    } else {
+        texts::RELATED_MISTAKE
     };
-    let card = trace.card.as_ref().filter(|card| {
-        card.bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
-    });
     html! {
-        <CardsPage name="trace" title={format!("{} ({})", trace.title, trace.section)} says={trace.reason.clone()}
-                   onclose={onclose.clone()}>
+        <CardsPage name="trace" title={format!("{} ({})", trace.title, trace.section)} {says} {onclose}>
+            <div lang="en"><Panels panels={panels(trace, outline)} /></div>
             <div class="trace">
-                if let Some(step) = trace.steps.get(selected) {
-                    <figure>
-                        { board(trace, step, labels, selected + 1 == trace.steps.len()) }
-                        <figcaption>{ if trace.is_exam { texts::EXAM_HELP } else { texts::CLUSTER }.now() }</figcaption>
-                    </figure>
-                    <div ref={list} class="trace-steps" role="radiogroup" aria-label={texts::MESSAGES.now()} lang="en">
-                        { for trace.steps.iter().enumerate().map(line) }
-                    </div>
-                    <div class="trace-raw">
-                        <h3>{ texts::message_at(step.ms) }</h3>
-                        <pre data-json="">{ &step.json }</pre>
-                        if !step.stderr.is_empty() {
-                            <h3>{ texts::STDERR.now() }</h3>
-                            <pre data-stderr="">{ step.stderr.join("\n") }</pre>
-                        }
-                    </div>
-                }
-                <div class="trace-advice">
-                    if let Some(hint) = &trace.hint {
-                        <p><b>{ texts::LIKELY_CAUSE.now() }</b>{ " " }<span lang="en">{ hint }</span></p>
+                <div>
+                    <p class="trace-key">{ texts::KEY.now() }</p>
+                    { remark(texts::LIKELY_CAUSE.now(), trace.hint.as_ref()) }
+                    { remark(texts::WHY_IT_MATTERS.now(), outline.risk.as_ref()) }
+                    if !stderr.is_empty() {
+                        { fold(texts::LAST_STDERR.now().into(), code(stderr)) }
                     }
-                    if let Some(card) = card {
-                        <a href={format!("{}#gallery/{card}", address::page())} target="_blank" data-card={card.clone()}>{ texts::CARD.now() }</a>
-                    }
+                    { fold(texts::all_messages(trace.steps.len()), trace.steps.iter().map(message).collect()) }
                 </div>
+                if let Some(card) = card {
+                    <section><h3>{ mistake.now() }</h3><ol class="cards">{ card }</ol></section>
+                }
             </div>
         </CardsPage>
     }
 }
 
-fn board(trace: &Trace, step: &Step, labels: &TraceLabels, is_proof: bool) -> Html {
-    let (width, pitch) = if is_compact() {
-        (360.0, 30.0)
-    } else {
-        (600.0, 50.0)
-    };
-    let height = 26.0 + pitch * count_as_f64(step.rows.len());
-    let thumbnail = Thumbnail::of_trace(trace, step, labels.named_entry.filter(|_| is_proof));
-    let drawn = thumbnail.draw(Rect::new(2.0, 0.0, width - 2.0, height - 2.0));
-    let you = (trace.is_exam && labels.node_ids.is_empty()).then_some(texts::YOU);
-    for (row, id) in (thumbnail.rows().iter()).zip(labels.node_ids.iter().map(String::as_str).chain(you)) {
-        let Ok(Some(name)) = drawn.query_selector(&format!("[data-row={}] .row-name", row.head.name)) else {
-            continue;
-        };
-        name.set_text_content(Some(id));
-        let (size, shift) = if is_compact() {
-            ("9", "-2.5")
-        } else {
-            ("12", "-1.5")
-        };
-        set(&name, "font-size", size);
-        set(&name, "dy", shift);
+fn remark(heading: &'static str, text: Option<&String>) -> Option<Html> {
+    Some(html! { <p><b>{ heading }</b>{ " " }<span lang="en">{ text? }</span></p> })
+}
+
+fn fold(summary: String, content: Html) -> Html {
+    html! { <details><summary>{ summary }</summary>{ content }</details> }
+}
+
+fn code(text: String) -> Html {
+    html! { <pre>{ text }</pre> }
+}
+
+fn message(step: &Step) -> Html {
+    let mut text = step.json.clone();
+    if !step.stderr.is_empty() {
+        text += &format!("\n\n{}\n{}", texts::STDERR.now(), step.stderr.join("\n"));
     }
-    html! {
-        <svg class="sketch" viewBox={format!("0 0 {width} {height}")} aria-hidden="true" focusable="false">
-            { Html::VRef(drawn.into()) }
-        </svg>
-    }
+    let route = step.route.replace("->", "\u{2192}");
+    fold(format!("{} ms, {route}: {}", step.ms, step.text), code(text))
 }

@@ -120,10 +120,9 @@ impl Grid {
         Self { slots, ..self }
     }
 
-    /// A narrow grid with `slots` columns, without the lines below the rows, and with at most a short state.
-    pub(crate) fn bare(area: Rect, rows: usize, slots: u32, has_state: bool) -> Self {
-        let grid = Self::new(area, rows);
-        let state = area.right - if has_state { grid.font * 5.0 } else { 0.0 };
+    /// A narrow grid with `slots` columns, without a state and without the lines below the rows.
+    pub(crate) fn bare(area: Rect, rows: usize, slots: u32) -> Self {
+        let (grid, state) = (Self::new(area, rows), area.right);
         let top = area.top + grid.font * 1.6;
         Self {
             top,

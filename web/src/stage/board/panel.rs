@@ -1,6 +1,7 @@
 //! Draws the logs of a strip's panel, with the signs of the board.
 
 mod layout;
+pub(crate) mod view;
 
 pub(crate) use layout::Layout;
 
@@ -68,7 +69,7 @@ fn draw_node(group: &Element, logs: &Logs, row: &logs::Row, disc: Rect, has_whol
     set_flag(group, "data-outside", !row.is_member);
     add_rect(group, "row-disc", disc, disc.height() / 2.0);
     let (name, size) = match badge(node_name(row.node)) {
-        _ if has_whole_name => (node_name(row.node).to_string(), NAME_SIZE),
+        _ if has_whole_name => (row.name(), NAME_SIZE),
         (name, share) => (name, 14.0 * share),
     };
     add_text(
@@ -121,11 +122,12 @@ fn draw_arrow(board: &Element, from: f64, to: f64) {
 
 fn board_cell(cell: &logs::Cell, logs: &Logs) -> Cell {
     // The simulator knows one committed entry for each index, but a harmed run can have a second.
+    // What a foreign leader has committed may be just its mistake.
     let is_known_elsewhere = |entry: &EntryView| {
         let cells = logs
             .rows
             .iter()
-            .filter(|row| row.leads)
+            .filter(|row| row.leads && row.foreign_name.is_none())
             .flat_map(|row| &row.cells);
         let mut copies = cells
             .filter(|cell| !cell.is_lost)

@@ -1,16 +1,14 @@
-//! A small log board that does not change and takes no input, for a card or a trace.
+//! A small log board that does not change and takes no input, for a card.
 
-use crate::stage::board::columns::{Column, Kind, WIDE};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::CellSvg;
-use crate::stage::board::table::{Cell, Row, RowHeader, Status, Table, Viewport};
+use crate::stage::board::table::{Row, Table, Viewport};
 use crate::stage::board::{Geometry, remarks, row};
 use crate::stage::scene::{DisplayOptions, Motion, Scene};
 use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
 use raft_lab::modes::focus::Focus;
-use raft_sim::{Cluster, Micros, NodeId, Observed, letter};
-use raft_tape::trace::{self, Step, Trace};
+use raft_sim::{Cluster, Micros, Observed};
 use web_sys::Element;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,49 +34,12 @@ impl Thumbnail {
         Self { table, slots }
     }
 
-    /// The logs at a step of a trace. All steps have the same columns. `framed` is a row and an index.
-    pub(crate) fn of_trace(trace: &Trace, step: &Step, framed: Option<(usize, u32)>) -> Self {
-        let cells = trace
-            .steps
-            .iter()
-            .flat_map(|step| &step.rows)
-            .flat_map(|row| &row.cells);
-        let (first, last) = cells.fold((u32::MAX, 1), |(first, last), cell| {
-            (first.min(cell.index), last.max(cell.index))
-        });
-        let (first, slots) = (first.min(last), (last - first.min(last)).clamp(3, 11) + 1);
-        let column = |slot: u32| {
-            let index = u64::from(first) + u64::from(slot);
-            Column {
-                indices: index..=index,
-                kind: Kind::Entry,
-                offset: WIDE * slot,
-                width: WIDE,
-            }
-        };
-        let mut table = Table {
-            columns: (0..slots).map(column).collect(),
-            rows: (1..)
-                .zip(&step.rows)
-                .map(|(node, row)| trace_row(NodeId(node), row))
-                .collect(),
-            ..Table::default()
-        };
-        if let Some((row, index)) = framed.filter(|(_, index)| *index >= first && index - first < slots)
-            && let Some(row) = table.rows.get_mut(row)
-        {
-            row.head.broken = Some(index.into());
-        }
-        Self { table, slots }
-    }
-
     pub(crate) fn rows(&self) -> &[Row] {
         &self.table.rows
     }
 
     pub(crate) fn draw(&self, area: Rect) -> Element {
-        let has_state = self.rows().iter().any(|row| !row.head.state.is_empty());
-        let grid = Grid::bare(area, self.rows().len(), self.slots, has_state);
+        let grid = Grid::bare(area, self.rows().len(), self.slots);
         let (table, board) = (&self.table, make("g", "board"));
         let geometry = Geometry { grid, table };
         remarks::headings(&board, &geometry);
@@ -94,59 +55,5 @@ impl Thumbnail {
             remarks::frame_broken(&group, &geometry, head);
         }
         board
-    }
-}
-
-fn trace_row(node: NodeId, row: &trace::Row) -> Row {
-    let cell = |cell: &trace::Cell| {
-        let status = match cell.index {
-            _ if cell.is_lost => Status::Lost,
-            index if index <= row.commit => Status::KnownCommitted,
-            _ => Status::Uncommitted,
-        };
-        let text = if cell.text.is_empty() { "?" } else { &cell.text };
-        Cell {
-            // A folded cell shows no term.
-            kind: if cell.term.is_some() {
-                Kind::Entry
-            } else {
-                Kind::Later
-            },
-            ..Cell::new(
-                cell.index.into(),
-                cell.term.unwrap_or(0).into(),
-                text.to_owned(),
-                status,
-            )
-        }
-    };
-    // Term 0 means that no message has shown one.
-    let shown_term = match row.term {
-        0 => String::new(),
-        term => crate::i18n::term(term.into()),
-    };
-    let head = RowHeader {
-        is_you: false,
-        is_told: false,
-        node,
-        name: letter(node),
-        label: None,
-        island: 0,
-        term: row.term.into(),
-        leads: row.leads,
-        stopped: false,
-        snapshot: (0, 0),
-        durable: 0,
-        confirmed: 0,
-        state: vec![shown_term],
-        keys: 0,
-        progress: None,
-        behind: None,
-        replaced: Vec::new(),
-        broken: None,
-    };
-    Row {
-        head,
-        cells: row.cells.iter().map(cell).collect(),
     }
 }

@@ -2,19 +2,17 @@
 
 use crate::browser::fonts::Face;
 use crate::i18n;
+use crate::stage::badge;
 use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::{Point, Rect, Size};
+use raft_lab::strip::Panel;
 use raft_lab::strip::logs::{Cell, Row};
-use raft_lab::strip::{Panel, Strip};
-use raft_sim::node_name;
 
 pub(super) const NAME_SIZE: f64 = 12.0;
 pub(super) const LABEL_SIZE: f64 = 11.0;
 /// A line below a row has labels, or entries that were just replaced.
 const LINE_HEIGHT: f64 = 13.0;
 const REPLACED_HEIGHT: f64 = 19.0;
-/// Longer names do not fit into a disc.
-const BADGE_CHARS_MAX: usize = 3;
 
 #[derive(Clone, Copy)]
 struct Sizes {
@@ -69,26 +67,21 @@ impl Layout {
     pub(crate) const SCALE_MAX: f64 = 1.5;
 
     /// `measure` returns the width of a text at font size 1.
-    pub(crate) fn of(strip: &Strip, measure: fn(&str, Face) -> f64) -> Self {
-        let rows =
-            || (strip.panels.iter()).flat_map(|panel| panel.logs.rows.iter().map(move |row| (panel, row)));
-        let has_only_terms = strip.panels.iter().any(|panel| panel.logs.has_only_terms);
-        let columns = strip
-            .panels
-            .iter()
-            .map(|panel| panel.logs.columns.len())
-            .fold(1, usize::max);
+    pub(crate) fn of(panels: &[Panel], measure: fn(&str, Face) -> f64) -> Self {
+        let rows = || (panels.iter()).flat_map(|panel| panel.logs.rows.iter().map(move |row| (panel, row)));
+        let has_only_terms = panels.iter().any(|panel| panel.logs.has_only_terms);
+        let columns = (panels.iter().map(|panel| panel.logs.columns.len())).fold(1, usize::max);
         let mut sizes = if has_only_terms { ONLY_TERMS } else { WITH_CONTENT };
         if has_only_terms && rows().any(|(_, row)| row.term > 99) {
             sizes.cell.width = 26.0;
         } else if !has_only_terms && columns > 4 {
-            (sizes.cell.width, sizes.gap.width) = (44.0, 4.0);
+            (sizes.cell.width, sizes.gap.width) = (44.5, 3.5);
         }
-        let names = || rows().map(|(_, row)| node_name(row.node).to_string());
-        let has_whole_names = names().any(|name| name.chars().count() > BADGE_CHARS_MAX);
-        let widths = names()
+        let has_whole_names = rows()
+            .any(|(_, row)| row.foreign_name.is_some() || row.name().chars().count() > badge::CHARS_MAX);
+        let widths = rows()
             .filter(|_| has_whole_names)
-            .map(|name| measure(&name, Face::Bold) * NAME_SIZE + 14.0);
+            .map(|(_, row)| measure(&row.name(), Face::Bold) * NAME_SIZE + 14.0);
         let mut layout = Self {
             size: Size::default(),
             has_whole_names,
@@ -103,29 +96,32 @@ impl Layout {
             left + layout.width_of(&labels(panel, row).join(", "))
         });
         layout.size.width = ends.fold(layout.left(columns), f64::max);
-        let mut y = sizes.top;
-        for position in 0..strip
-            .panels
-            .iter()
-            .map(|panel| panel.logs.rows.len())
-            .fold(1, usize::max)
-        {
-            layout.tops.push(y);
-            let below = strip.panels.iter().filter_map(|panel| {
-                let row = panel.logs.rows.get(position)?;
-                Some(
-                    replaced_height(row)
-                        + if layout.are_labels_beside(panel, row) {
-                            0.0
-                        } else {
-                            LINE_HEIGHT
-                        },
-                )
-            });
-            y += sizes.cell.height + sizes.gap.height + below.fold(0.0, f64::max);
-        }
-        layout.size.height = y - sizes.gap.height + 3.0;
+        layout.place_rows(panels);
         layout
+    }
+
+    /// Leaves the room below each row that any panel needs there.
+    fn place_rows(&mut self, panels: &[Panel]) {
+        let Sizes {
+            top: mut y,
+            cell,
+            gap,
+            ..
+        } = self.sizes;
+        for position in 0..(panels.iter().map(|panel| panel.logs.rows.len())).fold(1, usize::max) {
+            self.tops.push(y);
+            let below = panels.iter().filter_map(|panel| {
+                let row = panel.logs.rows.get(position)?;
+                let labels = if self.are_labels_beside(panel, row) {
+                    0.0
+                } else {
+                    LINE_HEIGHT
+                };
+                Some(replaced_height(row) + labels)
+            });
+            y += cell.height + gap.height + below.fold(0.0, f64::max);
+        }
+        self.size.height = y - gap.height + 3.0;
     }
 
     fn left(&self, column: usize) -> f64 {
@@ -206,7 +202,8 @@ impl Layout {
 /// A node's term is named if it is not the panel's.
 fn labels(panel: &Panel, row: &Row) -> Vec<String> {
     let has_other_term = row.term < panel.term || row.term > panel.term && !panel.logs.has_only_terms;
-    let term = (has_other_term && !row.is_stopped && row.is_member).then(|| i18n::term(row.term));
+    let is_known = row.term > 0 || row.foreign_name.is_none();
+    let term = (has_other_term && is_known && !row.is_stopped && row.is_member).then(|| i18n::term(row.term));
     term.into_iter().chain(row.labels.iter().cloned()).collect()
 }
 
@@ -233,6 +230,7 @@ fn replaced_height(row: &Row) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use raft_lab::strip::Strip;
     use raft_sim::given::Table;
     use raft_sim::{Run, generate};
 
@@ -241,7 +239,7 @@ mod tests {
     }
 
     fn assert_nothing_is_covered(strip: &Strip) {
-        let layout = Layout::of(strip, measure);
+        let layout = Layout::of(&strip.panels, measure);
         for panel in &strip.panels {
             let mut signs = Vec::new();
             for (position, row) in panel.logs.rows.iter().enumerate() {
