@@ -3,7 +3,7 @@
 use crate::consequence::{self, Risk};
 use crate::exam::attempt::{Attempt, TESTED_NODE};
 use crate::exam::repeats::Overlap;
-use crate::exam::script::{Line, Step};
+use crate::exam::script::{ExpectedReply, Line, Step};
 use crate::exam::{ATTEMPTS_MAX, Exam, Outcome, append_sentence, describe_guesses};
 use crate::message::{Endpoint, Kind, Meaning};
 use crate::report::{Finding, Rule, Verdict};
@@ -86,7 +86,9 @@ impl Exam {
         // The exam's hint is not about a crash during its setup.
         let (done, next) = self.script.split_at(attempt.line + 1);
         let point = done.iter().rfind(|line| line.is_judged || line.is_cause);
-        let point = point.or(next.first().filter(|line| line.is_judged));
+        let is_tested =
+            matches!(done[attempt.line].step, Step::Send(_, send) if send.expected == ExpectedReply::Any);
+        let point = point.or(next.first().filter(|line| line.is_judged && is_tested));
         let hint = point.map(|line| line.hint.as_ref().unwrap_or(&self.hint));
         finding.hint = hint.filter(|hint| !hint.is_empty()).cloned();
         consequence::add(&mut finding, Some(Risk::Crash));

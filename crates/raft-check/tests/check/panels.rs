@@ -84,7 +84,14 @@ fn picture_of_every_exam_agrees_with_a_node_that_crashes_in_it() {
         .collect();
     let names: Vec<_> = names.iter().map(String::as_str).collect();
     let (mut drawn, mut wrong) = (BTreeSet::new(), Vec::new());
-    for lines in [2, 3, 5, 9] {
+    // An exam that only points to another one has no trace, so the last round has just those without.
+    for (lines, has_all) in [(2, true), (3, true), (5, true), (9, true), (5, false)] {
+        let names = Vec::from_iter(
+            names
+                .iter()
+                .copied()
+                .filter(|name| has_all || !drawn.contains(*name)),
+        );
         let core = watched(Core {
             crash: Some((starts, lines)),
             ..Core::default()
@@ -98,12 +105,12 @@ fn picture_of_every_exam_agrees_with_a_node_that_crashes_in_it() {
         );
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    // Five need the lab, two a leader that commits beyond its append, and two send the node nothing.
+    let missing = Vec::from_iter(names.into_iter().filter(|name| !drawn.contains(*name)));
+    // Three send the node nothing. The others need the lab, or a leader that commits beyond its heartbeat.
     assert_eq!(
-        drawn.len(),
-        names.len() - 9,
-        "{:?}",
-        names.iter().filter(|n| !drawn.contains(**n)).collect::<Vec<_>>()
+        missing.join(" "),
+        "first-election new-term late-init get-state slow-service start-result short-heartbeat snapshot-while-applying \
+         start-after-snapshot"
     );
 }
 

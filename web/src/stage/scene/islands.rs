@@ -56,7 +56,7 @@ impl IslandMark {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_sim::raft::{Configuration, Parts};
+    use raft_sim::raft::{Configuration, ConfigurationParts};
     use raft_sim::{Cluster, Observed, Settings};
 
     #[test]
@@ -64,8 +64,11 @@ mod tests {
         let cluster = Cluster::new(Settings::plain(), 1).unwrap();
         let mut nodes = Vec::from_iter(cluster.node_ids().filter_map(|node| cluster.node(node)));
         let ids = |numbers: &[u32]| Vec::from_iter(numbers.iter().copied().map(NodeId));
-        let mut parts = Parts::default();
-        (parts.voters, parts.outgoing) = (ids(&[1, 2, 3]), ids(&[1, 2, 3, 4, 5]));
+        let parts = ConfigurationParts {
+            voters: ids(&[1, 2, 3]),
+            outgoing: ids(&[1, 2, 3, 4, 5]),
+            ..ConfigurationParts::default()
+        };
         nodes[0].status.configuration = Configuration::from_parts(parts).unwrap();
         for (group, count) in [(&[3, 4, 5][..], (1, 3)), (&[1, 2], (2, 5)), (&[1, 2, 4], (3, 5))] {
             let island = IslandMark::of(&ids(group), &nodes, nodes.first());

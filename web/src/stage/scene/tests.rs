@@ -94,7 +94,11 @@ fn client_has_a_tick_only_for_a_command_that_succeeded() {
 
 #[test]
 fn client_of_a_card_shows_its_latest_write_while_an_older_one_is_open() {
-    let mut cluster = Cluster::new(Settings::plain(), 3).unwrap();
+    let settings = Settings {
+        check_quorum: false,
+        ..Settings::plain()
+    };
+    let mut cluster = Cluster::new(settings, 3).unwrap();
     cluster.run_until(Instant(1_000_000));
     let old = cluster.leader().unwrap();
     cluster
@@ -102,11 +106,12 @@ fn client_of_a_card_shows_its_latest_write_while_an_older_one_is_open() {
             groups: vec![vec![old]],
         })
         .unwrap();
-    for command in ["set y 1", "set x 5"] {
-        let (node, command) = (cluster.leader().unwrap(), command.to_owned());
+    cluster.run_until(Instant(2_000_000));
+    for (node, command) in [(old, "set y 1"), (cluster.leader().unwrap(), "set x 5")] {
+        let command = command.to_owned();
         cluster.act(Action::Submit { node, command }).unwrap();
-        cluster.run_until(cluster.now().plus(Micros::from_millis(1_000)));
     }
+    cluster.run_until(Instant(2_150_000));
     let shown = [false, true].map(|is_in_card| ClientMark::current(&cluster, is_in_card).command);
     assert_eq!(shown, ["set y 1", "set x 5"]);
 }
