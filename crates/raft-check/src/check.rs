@@ -163,6 +163,10 @@ pub fn check(
         .into_iter()
         .map(|outcome| refer_to_simpler_exam(outcome, &verdicts))
         .collect();
+    (findings
+        .iter_mut()
+        .filter(|finding| finding.verdict != Verdict::Broken))
+    .for_each(consequence::withdraw);
     if !settings.hints {
         for finding in &mut findings {
             finding.hint = None;

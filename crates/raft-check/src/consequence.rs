@@ -30,7 +30,9 @@ pub(crate) enum Risk {
 impl Risk {
     const fn sentence(self) -> &'static str {
         match self {
-            Self::Stall => "This costs time, not data: writes can be delayed, or stop altogether.",
+            Self::Stall => {
+                "What this exam shows costs time, not data: writes can be delayed, or stop altogether."
+            }
             Self::TwoLeaders => {
                 "Two nodes can lead the same term, and overwrite each other's committed writes."
             }
@@ -58,6 +60,13 @@ pub(crate) fn add(finding: &mut Finding, risk: Option<Risk>) {
         "The card \"{}\" shows our Raft with {mistake} mistake.",
         card.title
     ));
+}
+
+/// A finding that cannot tell must blame no message, and name no harm.
+pub(crate) fn withdraw(finding: &mut Finding) {
+    finding.outline.risk = None;
+    (finding.outline.panels.iter_mut()).for_each(|panel| panel.is_mishandled = false);
+    hide_card(finding);
 }
 
 /// A card gives the cause away, as a hint does.

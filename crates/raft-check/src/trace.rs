@@ -191,7 +191,8 @@ impl Evidence<'_> {
             shown: BTreeSet::from_iter([self.shown.clone(), self.election()].concat())
                 .into_iter()
                 .collect(),
-            index: self.index.or_else(|| first_named_index(&finding.reason)),
+            index: (self.index.or_else(|| first_named_index(&finding.reason)))
+                .or_else(|| self.refused_index()),
             failure: self.failure.clone(),
             ..*self
         };
@@ -205,7 +206,7 @@ impl Evidence<'_> {
         let steps = &all.shown[all.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
         let moments = logs::moments(&all, steps);
         finding.outline.named_entry = finding.named_entry;
-        finding.outline.panels = all.panels(steps, &moments);
+        finding.outline.panels = all.panels(steps, &moments, &finding.reason);
         finding.trace = Some(Trace {
             exam: finding.rule.name.clone(),
             title: finding.rule.title.clone(),
@@ -218,6 +219,19 @@ impl Evidence<'_> {
             ..Trace::default()
         });
         finding
+    }
+
+    /// Returns the previous index of the latest append that a node of a cluster run has refused.
+    fn refused_index(&self) -> Option<i64> {
+        let replies = self
+            .shown
+            .iter()
+            .filter_map(|number| self.transcript.events[*number].reply());
+        let refused = replies.filter(|reply| reply.is_success == Some(false) && !self.is_exam);
+        let mut requests = refused.filter_map(|reply| Some(self.transcript.asked(reply)?.1));
+        requests
+            .rfind(|request| request.kind == Kind::Append)
+            .map(|request| request.index)
     }
 
     /// If the evidence is that two nodes lead the same term, returns the vote requests of that term with their replies.

@@ -10,17 +10,33 @@ fn crash(outcome: &Outcome) -> Option<&str> {
     (finding.verdict == Verdict::Broken).then(|| &finding.reason[start..])
 }
 
+fn is_error(line: &str) -> bool {
+    ["panic: ", "fatal error: ", "panicked at", "Error", "Exception"]
+        .iter()
+        .any(|word| line.contains(word))
+}
+
+/// Returns the line of standard error in a reason that names the error of a crash.
+pub(crate) fn error_line(reason: &str) -> Option<&str> {
+    reason
+        .lines()
+        .skip(1)
+        .map(str::trim)
+        .filter(|line| is_error(line))
+        .last()
+}
+
 /// Returns the exit status, the error without its numbers, and its place in the source, as far as a crash shows them.
 /// The callers and the program's own log differ between exams.
 fn signature(crash: &str) -> [String; 3] {
     let status = crash.split(')').next().unwrap_or_default();
     let lines: Vec<_> = crash.lines().skip(1).map(str::trim).collect();
-    let is_error = |line: &&str| {
-        ["panic: ", "fatal error: ", "panicked at", "Error", "Exception"]
+    let (before, after) = lines.split_at(
+        lines
             .iter()
-            .any(|word| line.contains(word))
-    };
-    let (before, after) = lines.split_at(lines.iter().rposition(is_error).unwrap_or(lines.len()));
+            .rposition(|line| is_error(line))
+            .unwrap_or(lines.len()),
+    );
     let error = after
         .first()
         .unwrap_or(&"")

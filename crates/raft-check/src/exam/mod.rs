@@ -22,7 +22,7 @@ mod stale_refusals;
 mod steps;
 
 pub(crate) use cases::CaseOutcomes;
-pub(crate) use crashes::name_each_crash_once;
+pub(crate) use crashes::{error_line, name_each_crash_once};
 pub(crate) use experiments::{installs_snapshots, takes_one_entry};
 pub(crate) use repeats::name_each_bug_once;
 

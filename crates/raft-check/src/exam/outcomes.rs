@@ -51,11 +51,11 @@ impl Exam {
     }
 
     pub(super) fn overdue_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+        let ending = match attempt.proof_event {
+            Some(_) => Ending::WrongTime,
+            None => Ending::Omission(what.clone()),
+        };
         let Some(kind) = &attempt.unanswered else {
-            let ending = match attempt.proof_event {
-                Some(_) => Ending::Proof,
-                None => Ending::Omission(what.clone()),
-            };
             return self.broken_outcome(attempt, what, ending);
         };
         let reason = format!(
@@ -64,7 +64,7 @@ impl Exam {
         self.with_evidence(
             attempt,
             Finding::new(&self.rule, Verdict::CannotTell, reason),
-            Ending::Proof,
+            ending,
         )
         .into()
     }
@@ -119,6 +119,12 @@ impl Exam {
             ..Finding::new(&self.rule, Verdict::Broken, reason)
         };
         let (card, risk) = self.card_or_risk(line, &ending);
+        let has_applied_wrongly = ending == Ending::Proof && attempt.commits.violation.is_some();
+        let risk = match (risk, &line.step, &ending) {
+            (Some(Risk::Stall), ..) if has_applied_wrongly => Some(Risk::WrongState),
+            (_, Step::TimeOut { .. }, Ending::Omission(_)) => Some(Risk::Stall),
+            _ => risk,
+        };
         finding.rule.card = card.cloned();
         consequence::add(&mut finding, risk);
         let finding = self.downgrade_if_guessed(attempt, finding, &what, ending);
@@ -161,12 +167,17 @@ impl Exam {
             (done.iter().rposition(|line| line.is_cause)).or(done.iter().rposition(is_judged_message))?;
         let start = *attempt.line_starts.get(line)?;
         let end = attempt.line_starts.get(line + 1).map_or(usize::MAX, |end| *end);
-        let is_received = |number: &usize| attempt.wire.event(*number).to == Endpoint::Node(TESTED_NODE);
-        (shown
-            .iter()
-            .copied()
-            .filter(|number| (start..end).contains(number)))
-        .rfind(is_received)
+        let mut own = (shown.iter().copied()).filter(|number| (start..end).contains(number));
+        let event = |number: usize| attempt.wire.event(number);
+        // The mistake can also be in how the node begins a role.
+        if matches!(done[line].step, Step::Campaign { .. } | Step::Lead(_)) {
+            return own.rfind(|number| event(*number).from == Endpoint::Node(TESTED_NODE));
+        }
+        // The checker may have repeated its request.
+        let last = own
+            .clone()
+            .rfind(|number| event(*number).to == Endpoint::Node(TESTED_NODE))?;
+        own.find(|number| event(*number).meaning == event(last).meaning)
     }
 
     fn downgrade_if_guessed(
@@ -185,13 +196,18 @@ impl Exam {
     fn with_evidence(&self, attempt: &Attempt<'_>, finding: Finding, ending: Ending) -> Finding {
         let shown = trace::relevant_events(&attempt.wire.transcript, attempt.proof_event);
         let cause = self.cause(attempt, &shown).filter(|_| ending != Ending::Crash);
+        let step = &self.script[attempt.line].step;
         let evidence = Evidence {
             transcript: &attempt.wire.transcript,
             nodes: self.nodes,
             shown,
             is_exam: true,
             index: None,
-            failure: Failure { cause, ending },
+            failure: Failure {
+                cause,
+                ending,
+                is_about_log_end: step.reveals_log_end() || matches!(step, Step::LastIndex(_)),
+            },
         };
         evidence.attach(finding)
     }

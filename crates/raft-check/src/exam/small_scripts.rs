@@ -204,7 +204,7 @@ impl SmallCase {
         } else {
             String::new()
         };
-        let request = format!("{sender} sends {late} snapshot upto {index} -> any");
+        let request = format!("> {sender} sends {late} snapshot upto {index} -> any");
         Some(format!("{setup}\n{request}\n{applied}\n{}", log_is_one_of([log])))
     }
 
@@ -216,7 +216,7 @@ impl SmallCase {
             2.. => format!("! you apply {commit}"),
             _ => String::new(),
         };
-        let request = format!("{sender} sends {} -> accepted", self.request(commit));
+        let request = format!("> {sender} sends {} -> accepted", self.request(commit));
         format!("{setup}\n{request}\n{evidence}\n! you commit nothing else")
     }
 
@@ -239,7 +239,7 @@ impl SmallCase {
         };
         Some(format!(
             "{setup}
-            {request}
+            > {request}
             ! you commit nothing else
             D has term 7 log {}
             D sends append after {common} commit {commit} -> accepted

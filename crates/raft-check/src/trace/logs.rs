@@ -317,6 +317,14 @@ impl Run<'_> {
                 }
                 log.commit(*index);
                 log.applied = *index;
+                // For the same reason, its term is unknown until it replies.
+                let latest = events[..number]
+                    .iter()
+                    .rfind(|event| event.to == Endpoint::Node(node));
+                let term = latest.and_then(Event::request).map(|request| request.term);
+                if self.is_exam && term > Some(log.term) {
+                    (log.term, log.leads) = (0, false);
+                }
             }
             Meaning::Restored(index) => {
                 let delivers_snapshot = |event: &&Event| {

@@ -2,6 +2,7 @@
 
 use super::logs::Moment;
 use super::{Evidence, node_letter, sentence};
+use crate::json::printable;
 use crate::message::{Endpoint, Kind, Meaning, Reply, Request};
 use raft_tape::trace::Panel;
 
@@ -11,6 +12,8 @@ pub(crate) struct Failure {
     /// The event that the script is about, if it has one.
     pub(crate) cause: Option<usize>,
     pub(crate) ending: Ending,
+    /// The proof is a vote request, because that tells where the log ends.
+    pub(crate) is_about_log_end: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,6 +21,8 @@ pub(crate) enum Ending {
     /// The last event breaks the rule.
     #[default]
     Proof,
+    /// The last event comes too early or too late.
+    WrongTime,
     /// The node has not done something in time. This sentence says what.
     Omission(String),
     Crash,
@@ -25,12 +30,13 @@ pub(crate) enum Ending {
 
 impl Evidence<'_> {
     /// `moments` has one item for each event in `steps`.
-    pub(super) fn panels(&self, steps: &[usize], moments: &[Moment]) -> Vec<Panel> {
+    pub(super) fn panels(&self, steps: &[usize], moments: &[Moment], reason: &str) -> Vec<Panel> {
         let Some(&last) = steps.last() else {
             return Vec::new();
         };
-        let (events, Failure { cause, ending }) = (&self.transcript.events, &self.failure);
-        let earlier = &steps[..steps.len() - usize::from(*ending == Ending::Proof)];
+        let (events, Failure { cause, ending, .. }) = (&self.transcript.events, &self.failure);
+        let earlier =
+            &steps[..steps.len() - usize::from(matches!(ending, Ending::Proof | Ending::WrongTime))];
         let latest = |is: &dyn Fn(usize) -> bool| earlier.iter().copied().rfind(|number| is(*number));
         // A heartbeat says less than other messages.
         let best = |is: &dyn Fn(usize) -> bool| {
@@ -45,8 +51,8 @@ impl Evidence<'_> {
             Some(asked) if events[middle].is_late && steps.contains(&asked) => Some(asked),
             _ => best(&|number| number < middle && events[number].from == Endpoint::Node(0)),
         });
-        // The last message before an omission may be innocent, and in a cluster run any may be.
-        let is_blamed = self.is_exam && (known.is_some() || !matches!(ending, Ending::Omission(_)));
+        // The last message before a fault of timing may be innocent, and in a cluster run any may be.
+        let is_blamed = self.is_exam && (known.is_some() || matches!(ending, Ending::Proof | Ending::Crash));
         let has_votes = middle.is_some_and(|middle| self.is_about_vote(middle))
             || events[last].reply().is_some() && self.is_about_vote(last);
         let panel = |number: usize| {
@@ -71,17 +77,33 @@ impl Evidence<'_> {
         }
         let mut end = panel(last);
         match ending {
-            Ending::Proof => self.tell(last, &mut end),
+            Ending::Proof | Ending::WrongTime => self.tell(last, &mut end),
             Ending::Omission(what) => end.says.clone_from(what),
-            Ending::Crash => "Your program ends.".clone_into(&mut end.says),
+            Ending::Crash => {
+                end.says = match crate::exam::error_line(reason) {
+                    Some(line) => format!(
+                        "Your program ends with `{}`.",
+                        printable(line, 120).replace('`', "'")
+                    ),
+                    None => "Your program ends.".to_owned(),
+                };
+            }
         }
-        if let (Some(request), Ending::Proof, true) =
-            (events[last].request(), ending, self.is_exam && !has_votes)
-            && request.kind == Kind::Vote
-        {
-            end.says += &format!(" That request says that your log ends at {}.", request.index);
+        if let Some(request) = events[last].request().filter(|_| self.failure.is_about_log_end) {
+            end.says += &match request.index {
+                0 => " You say that your log is empty.".to_owned(),
+                index => format!(
+                    " You say that your log ends at {index}, in term {}.",
+                    request.log_term
+                ),
+            };
         }
         panels.push(end);
+        for later in (1..panels.len()).rev() {
+            if panels[later].says == panels[later - 1].says {
+                panels[later].says += " That is the same again.";
+            }
+        }
         panels
     }
 
@@ -136,9 +158,11 @@ impl Evidence<'_> {
             ),
             Meaning::Request(request) => (
                 format!(
-                    "{who} send{s} {to} {}, as the leader of term {}.",
+                    "{who} send{s} {to} {}, as the leader of term {}{}.",
                     subject(request),
-                    request.term
+                    request.term,
+                    (request.commit.filter(|commit| *commit > 0))
+                        .map_or_else(String::new, |commit| format!(", with commit index {commit}"))
                 ),
                 format!("sends {}", short_subject(request)),
             ),
@@ -169,6 +193,7 @@ impl Evidence<'_> {
         };
         let (remark, late) = match event.is_late {
             true => (" That message arrives late.", " (late)"),
+            false if self.text(number).ends_with("(lost)") => (" That message is lost.", " (lost)"),
             false => ("", ""),
         };
         (panel.says, panel.label, panel.receiver) = (says + remark, Some((node, label + late)), receiver);
@@ -207,7 +232,7 @@ fn subject(request: &Request) -> String {
 
 fn short_subject(request: &Request) -> String {
     match request.entries.len() {
-        _ if request.kind == Kind::Snapshot => format!("snapshot to {}", request.index),
+        _ if request.kind == Kind::Snapshot => format!("snapshot up to {}", request.index),
         0 => "heartbeat".to_owned(),
         1 => format!("entry {}", request.end()),
         _ => format!("entries {} to {}", request.index + 1, request.end()),

@@ -85,7 +85,7 @@ fn picture_of_every_exam_agrees_with_a_node_that_crashes_in_it() {
     let names: Vec<_> = names.iter().map(String::as_str).collect();
     let (mut drawn, mut wrong) = (BTreeSet::new(), Vec::new());
     // An exam that only points to another one has no trace, so the last round has just those without.
-    for (lines, has_all) in [(2, true), (3, true), (5, true), (9, true), (5, false)] {
+    for (lines, has_all) in [(2, true), (3, true), (5, true), (9, true), (5, false), (3, false)] {
         let names = Vec::from_iter(
             names
                 .iter()
@@ -135,6 +135,11 @@ fn mishandled_message_is_the_cause_and_not_where_the_bug_shows() {
             "stale_append_replies_ignored",
             "late-confirmation",
             "B accepts entry 4, which you sent in term 1. That message arrives late.",
+        ),
+        (
+            "snapshot_drops_conflicting_tail",
+            "conflicting-snapshot",
+            "C sends you a snapshot up to entry 1, as the leader of term 4. You accept that.",
         ),
         ("vote_is_persisted", "vote-survives", "You restart after a crash."),
         (
@@ -215,7 +220,7 @@ fn card_is_the_same_mistake_only_if_its_switch_fails_the_exam() {
         "The card \"A vote that arrives late\" shows our Raft with the same mistake."
     );
     assert!(consequence("votes_counted_once", "repeated-vote").ends_with("a related mistake."));
-    assert!(consequence("vote_cleared_in_new_term", "vote-again").starts_with("This costs time, not data"));
+    assert!(consequence("vote_cleared_in_new_term", "vote-again").contains("costs time, not data"));
 }
 
 #[test]

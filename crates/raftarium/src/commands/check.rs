@@ -65,7 +65,7 @@ pub(crate) struct Args {
     /// TOML file with your names for fields that are not recognised.
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
-    /// Leave out the likely cause of a broken rule.
+    /// Leave out the likely cause of a broken rule, and its card.
     #[arg(long)]
     no_hints: bool,
     /// Directory for the traces.

@@ -70,8 +70,9 @@ impl Names {
             }
         }
         finding.outline.node_ids.clone_from(&self.ids);
+        let is_cluster = finding.trace.as_ref().is_some_and(|trace| !trace.is_exam);
         for panel in &mut finding.outline.panels {
-            panel.says = self.in_text(&panel.says, has_node_a);
+            panel.says = self.in_text(&panel.says, is_cluster);
         }
         if let Some(trace) = &mut finding.trace {
             trace.hint.iter_mut().chain([&mut trace.reason]).for_each(in_text);
