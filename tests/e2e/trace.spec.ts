@@ -20,12 +20,14 @@ for (const [name, size] of Object.entries(SIZES))
     await expect(dialog(lab).locator("h3")).toHaveText("Our Raft with the same mistake");
     expect(await findingsInBothThemes(lab, (theme) => `trace-${name}-${theme}`)).toEqual([]);
 
-    await dialog(lab).getByText("Messages (4)").click();
+    await dialog(lab).getByText("Messages (4). You are node n1").click();
     await dialog(lab).locator("summary", { hasText: "granted" }).click();
     await expect(dialog(lab).locator("pre:visible")).toContainText('"vote_granted":true');
     await dialog(lab).locator("[data-card]").click();
     await expect(page.locator(".course")).toHaveAttribute("data-tour", "late-vote");
     await travel(page, "back");
+    await dialog(lab).locator("[data-card]").click();
+    await lab.command("course-back").click();
     await expect(framed).toBeVisible();
     await page.keyboard.press("Escape");
     await expect(dialog(lab)).toHaveCount(0);

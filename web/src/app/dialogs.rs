@@ -117,7 +117,7 @@ impl App {
                 let card = gallery::single(
                     &self.visit.cards,
                     trace.card.as_deref(),
-                    link.callback(Msg::Gallery),
+                    &link.callback(Msg::Gallery),
                 );
                 trace::view::page(trace, outline, card, page.onleave())
             }

@@ -145,6 +145,8 @@ struct Panels {
     rules: RulesPanel,
     strip: StripPage,
     trace: Option<Rc<(Trace, Outline)>>,
+    /// The card that was opened from the trace. Its button *Back* leads there.
+    card_of_trace: Option<String>,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -195,6 +197,7 @@ impl Component for App {
                 rules: RulesPanel::new(link.callback(Msg::Rules)),
                 strip: StripPage::default(),
                 trace: None,
+                card_of_trace: None,
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),

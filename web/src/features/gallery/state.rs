@@ -32,10 +32,10 @@ pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<Gall
 }
 
 /// The card with this name, as the list shows it. `None` until the cards are loaded.
-pub fn single(cards: &Cards, name: Option<&str>, onpress: Callback<GalleryAction>) -> Option<Html> {
+pub fn single(cards: &Cards, name: Option<&str>, onpress: &Callback<GalleryAction>) -> Option<Html> {
     let Cards::Loaded(cards) = cards else { return None };
     let card = cards.iter().find(|card| Some(&card.name[..]) == name)?;
-    Some(card_view(card, made_now(card).as_deref(), &onpress))
+    Some(card_view(card, made_now(card).as_deref(), onpress))
 }
 
 /// The dialog about the rule of the open card.

@@ -27,6 +27,8 @@ pub(super) const LAST_STDERR: Text = Text::new(
     "Das Ende der Standardfehlerausgabe",
 );
 
-pub(super) fn all_messages(count: usize) -> String {
-    say!("Messages ({count})", "Nachrichten ({count})")
+/// `own` is what the messages call the user's node.
+pub(super) fn all_messages(count: usize, own: Option<&String>) -> String {
+    let own = own.map(|own| say!(". You are node {own}", ". Du bist Knoten {own}"));
+    say!("Messages ({count})", "Nachrichten ({count})") + &own.unwrap_or_default()
 }

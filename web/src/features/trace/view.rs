@@ -35,7 +35,7 @@ pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callb
                     if !stderr.is_empty() {
                         { fold(texts::LAST_STDERR.now().into(), code(stderr)) }
                     }
-                    { fold(texts::all_messages(trace.steps.len()), trace.steps.iter().map(message).collect()) }
+                    { fold(texts::all_messages(trace.steps.len(), outline.node_ids.first().filter(|_| trace.is_exam)), trace.steps.iter().map(message).collect()) }
                 </div>
                 if let Some(card) = card {
                     <section><h3>{ mistake.now() }</h3><ol class="cards">{ card }</ol></section>
