@@ -13,6 +13,9 @@ use std::time::Duration;
 /// to drop the message.
 pub(crate) type Translator = fn(&mut Value, bool) -> bool;
 
+/// Each line of a node, with its states before and after.
+pub(crate) type History = Vec<(String, [State; 2])>;
+
 pub(crate) struct Core {
     pub(crate) rules: Rules,
     pub(crate) extensions: bool,
@@ -23,8 +26,8 @@ pub(crate) struct Core {
     pub(crate) starts: AtomicU64,
     /// After this many starts of nodes, each exam's node ends when it gets its n-th line.
     pub(crate) crash: Option<(u64, usize)>,
-    /// If present, gets each line of the first node, with its states before and after.
-    pub(crate) history: Option<Mutex<Vec<(String, [State; 2])>>>,
+    /// If present, gets the history of the first node.
+    pub(crate) history: Option<Mutex<History>>,
 }
 
 #[derive(Clone, Debug, Default)]
