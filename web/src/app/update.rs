@@ -100,8 +100,7 @@ impl App {
             }
             Msg::Tour(Press::Back)
                 if tour::before_chapter(lab).is_some()
-                    && (lab.modes().card())
-                        .is_some_and(|open| Some(&open.card().name) == panels.card_of_trace.as_ref()) =>
+                    && matches!(lab.place(), Some(Place::Card(step)) if Some(&step.lesson) == panels.card_of_trace.as_ref()) =>
             {
                 Request::go_to(Route::from(Place::Lab).under(FullPage::Trace)).into()
             }

@@ -94,6 +94,7 @@ impl Mode for OpenCard {
     fn drawing(&self, _: &Parts) -> Drawing {
         Drawing {
             hides_violations: self.has_open_bet(),
+            shows_latest_request: true,
             ..Drawing::default()
         }
     }

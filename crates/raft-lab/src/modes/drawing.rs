@@ -14,6 +14,8 @@ pub struct Drawing {
     pub you: Option<NodeId>,
     /// The mark of a violation would give an answer away.
     pub hides_violations: bool,
+    /// The client shows its latest request, even while older ones are open.
+    pub shows_latest_request: bool,
     /// The real nodes whose state is not known, and for how long.
     pub absent: Vec<(NodeId, AbsenceReason, Micros)>,
 }

@@ -3,7 +3,7 @@
 //! A copy of the run shows when the caption will change. Time then passes so that the caption has been read by
 //! that instant. The pace never stops the picture, and it changes no run.
 
-use crate::story::caption::Caption;
+use crate::story::caption::{Caption, STAND_MIN};
 use crate::story::feed::Feed;
 use raft_sim::{
     Cluster, Endpoint, Fingerprint, Instant, MessageKind, MessageView, Micros, Observed, PacketKind, Place,
@@ -22,8 +22,6 @@ const WAIT_LATER_MICROS: u64 = 1_900_000;
 const RECENT_SENTENCES_MAX: usize = 6;
 /// How much slower than usual time may pass. A message still crosses its link in ten seconds.
 const SLOWDOWN_MAX: u64 = 10;
-/// A caption that stands for less than this could not be read even at the slowest pace, so one frame passes over it.
-pub(crate) const STAND_MIN: Micros = Micros::from_millis(4);
 /// The most that one frame passes over.
 const SKIP_MAX: Micros = Micros::from_millis(12);
 /// How much faster than usual a wait may pass.

@@ -17,7 +17,7 @@ use crate::topology::islands::groups;
 use crate::topology::links::link_across;
 use crate::topology::reach::Reach;
 use raft_sim::edits::RuleName;
-use raft_sim::{Action, Cluster, EventId, NodeId, Observed, Role, Running};
+use raft_sim::{Action, Cluster, EventId, Micros, NodeId, Observed, Role, Running};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Caption {
@@ -55,6 +55,9 @@ impl Remedy {
         (!actions.is_empty()).then_some(Self { label, actions })
     }
 }
+
+/// A caption that stands for less than this could not be read even at the slowest pace, so one frame passes over it.
+pub(crate) const STAND_MIN: Micros = Micros::from_millis(4);
 
 /// The number of routine writes after which the caption of a healthy cluster turns to the writing.
 pub(super) const WRITES_UNTIL_CALM: u32 = 3;

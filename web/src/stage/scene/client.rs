@@ -42,12 +42,11 @@ pub enum ClientState {
 }
 
 impl ClientMark {
-    /// Shows what the client waits for: a typed command, or else its latest request. A card's sentences are
-    /// about the latest one, even while older ones are open.
-    pub(super) fn current(cluster: &Cluster, is_in_card: bool) -> Self {
+    /// Shows what the client waits for: a typed command, or else its latest request.
+    pub(super) fn current(cluster: &Cluster, shows_latest: bool) -> Self {
         let own = || (cluster.submissions()).filter(|one| Some(one.id) != cluster.second_client());
         let shown = own().max_by_key(|one| {
-            let is_open = !one.state.is_settled() && !is_in_card;
+            let is_open = !one.state.is_settled() && !shows_latest;
             (is_open && !cluster.is_routine(one.id), is_open)
         });
         let Some(shown) = shown else {

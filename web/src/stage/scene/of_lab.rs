@@ -95,7 +95,7 @@ impl Scene {
         let fade = Micros(lab.playback().span_of(FADE_MICROS).0.max(10_000));
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
         (scene.client, scene.second_client) = (
-            ClientMark::current(cluster, lab.modes().card().is_some()),
+            ClientMark::current(cluster, lab.drawing().shows_latest_request),
             ClientMark::second(cluster),
         );
         // Among more than two islands, a client's line would run through walls.

@@ -112,7 +112,7 @@ fn client_of_a_card_shows_its_latest_write_while_an_older_one_is_open() {
         cluster.act(Action::Submit { node, command }).unwrap();
     }
     cluster.run_until(Instant(2_150_000));
-    let shown = [false, true].map(|is_in_card| ClientMark::current(&cluster, is_in_card).command);
+    let shown = [false, true].map(|shows_latest| ClientMark::current(&cluster, shows_latest).command);
     assert_eq!(shown, ["set y 1", "set x 5"]);
 }
 

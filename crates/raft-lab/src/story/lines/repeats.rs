@@ -2,7 +2,7 @@
 
 use super::LineContent;
 use crate::nouns::Marked;
-use crate::playback::pace::STAND_MIN;
+use crate::story::caption::STAND_MIN;
 use raft_sim::Instant;
 
 #[derive(Clone, Debug, Default)]
