@@ -240,7 +240,7 @@ mod tests {
     fn invalid_strings_are_not_converted_to_search_messages() {
         let strings = |count| vec![String::from("9"); count];
         for count in 0..12 {
-            assert_eq!(SearchRequest::from_strings(strings(count)).is_some(), count == 3);
+            assert_eq!(SearchRequest::from_strings(strings(count)).is_some(), count == 2);
             assert_eq!(Report::from_strings(strings(count)), None, "there is no stage 9");
         }
     }
