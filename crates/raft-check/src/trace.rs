@@ -2,6 +2,7 @@
 
 mod logs;
 mod panels;
+mod sentences;
 
 pub(crate) use panels::{Ending, Failure};
 
@@ -205,6 +206,7 @@ impl Evidence<'_> {
         finding.messages = all.lines();
         let steps = &all.shown[all.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
         let moments = logs::moments(&all, steps);
+        // The finding's own field is released. The file gets the value with the rest of the outline.
         finding.outline.named_entry = finding.named_entry;
         finding.outline.panels = all.panels(steps, &moments, &finding.reason);
         finding.trace = Some(Trace {
@@ -286,13 +288,16 @@ impl Evidence<'_> {
         }
     }
 
+    /// The last message may just not have arrived yet.
+    fn is_lost(&self, number: usize) -> bool {
+        !self.transcript.events[number].is_delivered && self.shown.last() != Some(&number)
+    }
+
     fn text(&self, number: usize) -> String {
         let event = &self.transcript.events[number];
         let delivery_note = match event {
             Event { is_late: true, .. } if event.reply().is_none() => " (delayed)",
-            Event {
-                is_delivered: false, ..
-            } if self.shown.last() != Some(&number) => " (lost)",
+            _ if self.is_lost(number) => " (lost)",
             _ => "",
         };
         describe(self.transcript, number) + delivery_note

@@ -180,6 +180,20 @@ impl Exam {
         own.find(|number| event(*number).meaning == event(last).meaning)
     }
 
+    /// Returns the node's last append that nobody got while an earlier step waited for timeouts.
+    fn lost_while_waiting(&self, attempt: &Attempt<'_>) -> Option<usize> {
+        let waits = |line: &Line| matches!(line.step, Step::WaitForTimeouts(_));
+        let line = self.script[..attempt.line].iter().rposition(waits)?;
+        let starts = &attempt.line_starts;
+        (*starts.get(line)?..*starts.get(line + 1)?).rfind(|number| {
+            let event = attempt.wire.event(*number);
+            !event.is_delivered
+                && event
+                    .request()
+                    .is_some_and(|request| request.kind.is_from_leader())
+        })
+    }
+
     fn downgrade_if_guessed(
         &self,
         attempt: &Attempt<'_>,
@@ -194,8 +208,14 @@ impl Exam {
     }
 
     fn with_evidence(&self, attempt: &Attempt<'_>, finding: Finding, ending: Ending) -> Finding {
-        let shown = trace::relevant_events(&attempt.wire.transcript, attempt.proof_event);
+        let mut shown = trace::relevant_events(&attempt.wire.transcript, attempt.proof_event);
         let cause = self.cause(attempt, &shown).filter(|_| ending != Ending::Crash);
+        let lost = self.lost_while_waiting(attempt);
+        if let Some(lost) = lost
+            && let Err(position) = shown.binary_search(&lost)
+        {
+            shown.insert(position, lost);
+        }
         let step = &self.script[attempt.line].step;
         let evidence = Evidence {
             transcript: &attempt.wire.transcript,
@@ -205,6 +225,7 @@ impl Exam {
             index: None,
             failure: Failure {
                 cause,
+                lost,
                 ending,
                 is_about_log_end: step.reveals_log_end() || matches!(step, Step::LastIndex(_)),
             },

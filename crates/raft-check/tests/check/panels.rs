@@ -265,3 +265,12 @@ fn every_alarm_for_the_switch_of_a_card_leads_to_a_card_and_has_true_panels() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
+
+#[test]
+fn read_of_a_leader_that_is_cut_off_follows_a_lost_message() {
+    let panels = finding("reads_ask_a_majority", "stale-leader-read")
+        .outline
+        .panels;
+    let labels = Vec::from_iter(panels.iter().map(|panel| &panel.label.as_ref().unwrap().1));
+    assert_eq!(labels, ["sends heartbeat (lost)", "gets a read", "answers"]);
+}
