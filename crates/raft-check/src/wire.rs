@@ -4,6 +4,7 @@ use crate::json::{name, number, parts, printable};
 use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request};
 use crate::nodes::{Nodes, Output, Problem};
 use crate::spelling::{Dialect, Read, Reader};
+use raft_tape::Trace;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -469,13 +470,12 @@ impl<'a> Wire<'a> {
 
     pub(crate) fn with_stderr(&self, node: usize, mut text: String) -> String {
         let (lines, _) = self.nodes.stderr(node);
-        text += if lines.is_empty() {
-            "."
-        } else {
-            ". Its last lines on standard error:"
-        };
-        lines
-            .iter()
-            .fold(text, |text, line| format!("{text}\n    {line}"))
+        text += ".";
+        if !lines.is_empty() {
+            text += Trace::STDERR_HEADING;
+        }
+        lines.iter().fold(text, |text, line| {
+            format!("{text}\n{}{line}", Trace::STDERR_INDENT)
+        })
     }
 }

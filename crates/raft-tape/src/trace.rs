@@ -81,6 +81,9 @@ impl Default for Trace {
 impl Trace {
     pub const FORMAT: u32 = 1;
     pub const BYTES_MAX: usize = 4 << 20;
+    /// If the program has written to standard error, a reason has these words, and then those lines, indented.
+    pub const STDERR_HEADING: &str = " Its last lines on standard error:";
+    pub const STDERR_INDENT: &str = "    ";
 
     /// Returns `true` if a file begins like a trace.
     #[must_use]

@@ -5,12 +5,11 @@ use super::names::Names;
 use crate::output::quote;
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_check::{Finding, Report, Verdict};
+use raft_tape::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One bug often fails several exams, so only the first ones are shown in full.
 const DETAILED_FAILURES_MAX: usize = 3;
-/// A reason ends with these words and with indented lines, if the program has written to standard error.
-const STDERR_HEADING: &str = " Its last lines on standard error:";
 
 const SHORT_EXAMS: &str =
     "`short-append` and `short-heartbeat` need a leader that sends a commit index beyond its append.";
@@ -178,12 +177,12 @@ fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stder
 }
 
 fn is_stderr(line: &str) -> bool {
-    line.starts_with("    ")
+    line.starts_with(Trace::STDERR_INDENT)
 }
 
 fn without_stderr(reason: &str) -> String {
     let lines: Vec<_> = reason.lines().filter(|line| !is_stderr(line)).collect();
-    lines.join("\n").replace(STDERR_HEADING, "")
+    lines.join("\n").replace(Trace::STDERR_HEADING, "")
 }
 
 /// The lines of the program's standard error that the report has shown.
@@ -211,7 +210,9 @@ impl ShownStderrLines {
 
 #[cfg(test)]
 mod tests {
-    use super::{STDERR_HEADING, ShownStderrLines, without_stderr};
+    use super::{ShownStderrLines, without_stderr};
+
+    const STDERR_HEADING: &str = raft_tape::Trace::STDERR_HEADING;
 
     #[test]
     fn lines_of_standard_error_are_shown_once() {
