@@ -67,3 +67,14 @@ test("a damaged trace gets a notice", async ({ lab, page }) => {
   await dropTrace(lab, TRACE.slice(0, 500));
   await expect(page.locator("[data-notice]")).toContainText("This trace is damaged");
 });
+
+test("if the cards cannot be loaded, a trace says so, and offers to try again", async ({ lab, page, complaints }) => {
+  complaints.expected = true;
+  const cards = /cards-[0-9a-f]+\.txt/;
+  await page.route(cards, async (route) => route.fulfill({ body: "" }));
+  await dropTrace(lab, TRACE);
+  await expect(dialog(lab).getByRole("alert")).toBeVisible();
+  await page.unroute(cards);
+  await lab.command("gallery-again").click();
+  await expect(dialog(lab).locator("[data-card]")).toBeVisible();
+});

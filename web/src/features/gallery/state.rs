@@ -1,7 +1,7 @@
 //! What the buttons of Break Raft do.
 
 use crate::features::gallery::made::made_now;
-use crate::features::gallery::view::{CardDialog, Gallery, GalleryAction, card_view};
+use crate::features::gallery::view::{CardDialog, Gallery, GalleryAction, card_view, without_cards};
 use crate::features::page::Page;
 use crate::features::request::Reply;
 use raft_lab::modes::place::{Place, Step};
@@ -31,11 +31,14 @@ pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<Gall
     html! { <Gallery cache={cards.clone()} {invitation} {onpress} onclose={page.onleave()} /> }
 }
 
-/// The card with this name, as the list shows it. `None` until the cards are loaded.
+/// The card with this name, as the list shows it. `None` if there is none.
 pub fn single(cards: &Cards, name: Option<&str>, onpress: &Callback<GalleryAction>) -> Option<Html> {
-    let Cards::Loaded(cards) = cards else { return None };
-    let card = cards.iter().find(|card| Some(&card.name[..]) == name)?;
-    Some(card_view(card, made_now(card).as_deref(), onpress))
+    let name = name?;
+    let Cards::Loaded(cards) = cards else {
+        return Some(without_cards(cards, onpress));
+    };
+    let card = cards.iter().find(|card| card.name == name)?;
+    Some(html! { <ol class="cards">{ card_view(card, made_now(card).as_deref(), onpress) }</ol> })
 }
 
 /// The dialog about the rule of the open card.

@@ -48,16 +48,6 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     let names = cards.iter().map(|card| card.name.clone()).collect();
     let onpress = &props.onpress;
     let body = match &props.cache {
-        Cards::Empty | Cards::Loading => {
-            html! { <p role="status">{ words::LOADING.now() }</p> }
-        }
-        Cards::Failed => html! {
-            <div role="alert">
-                <p>{ words::NOT_LOADED.now() }</p>
-                <button type="button" class="button" data-command="gallery-again"
-                        onclick={onpress.reform(|_: MouseEvent| GalleryAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
-            </div>
-        },
         Cards::Loaded(cards) => {
             let group = |cards: &[Rc<Card>]| {
                 html! { <>
@@ -70,6 +60,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
                 .map(group)
                 .collect()
         }
+        absent => without_cards(absent, onpress),
     };
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
@@ -78,6 +69,21 @@ pub fn Gallery(props: &GalleryProps) -> Html {
             { props.invitation.clone() }
             { body }
         </CardsPage>
+    }
+}
+
+/// Says that the cards are loading, or offers to load them again.
+pub(super) fn without_cards(cards: &Cards, onpress: &Callback<GalleryAction>) -> Html {
+    html! {
+        if matches!(cards, Cards::Failed) {
+            <div role="alert">
+                <p>{ words::NOT_LOADED.now() }</p>
+                <button type="button" class="button" data-command="gallery-again"
+                        onclick={onpress.reform(|_: MouseEvent| GalleryAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
+            </div>
+        } else {
+            <p role="status">{ words::LOADING.now() }</p>
+        }
     }
 }
 

@@ -7,16 +7,12 @@ use raft_lab::strip::trace::panels;
 use raft_tape::trace::{Outline, Step, Trace};
 use yew::prelude::*;
 
-/// In a reason, these words are followed by lines of standard error, which have this indentation.
-const STDERR_HEADING: &str = " Its last lines on standard error:";
-const STDERR_INDENT: &str = "    ";
-
 pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callback<()>) -> Html {
     let (mut says, mut stderr) = (String::new(), String::new());
     for line in trace.reason.lines() {
-        match line.strip_prefix(STDERR_INDENT) {
+        match line.strip_prefix(Trace::STDERR_INDENT) {
             Some(line) => stderr += &format!("{line}\n"),
-            None => says += &format!("{} ", line.replace(STDERR_HEADING, "").trim()),
+            None => says += &format!("{} ", line.replace(Trace::STDERR_HEADING, "").trim()),
         }
     }
     let mistake = if outline.has_same_mistake {
@@ -38,7 +34,7 @@ pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callb
                     { fold(texts::all_messages(trace.steps.len(), outline.node_ids.first().filter(|_| trace.is_exam)), trace.steps.iter().map(message).collect()) }
                 </div>
                 if let Some(card) = card {
-                    <section><h3>{ mistake.now() }</h3><ol class="cards">{ card }</ol></section>
+                    <section><h3>{ mistake.now() }</h3>{ card }</section>
                 }
             </div>
         </CardsPage>

@@ -42,7 +42,7 @@ pub(crate) fn Panels(PanelsProps { panels, ongo }: &PanelsProps) -> Html {
     let item = |(position, panel): (usize, &Panel)| {
         let content = html! { <>
             <span class="strip-head"><b>{ i18n::term(panel.term) }</b>{ " " }{ panel.frame }</span>
-            <svg width={decimal(width * Layout::SCALE_MAX, 0)} viewBox={format!("0 0 {} {}", decimal(width, 1), decimal(height, 1))} aria-hidden="true">
+            <svg width={decimal(width * Layout::SCALE_MAX, 0)} viewBox={format!("0 0 {} {}", decimal(width, 1), decimal(height, 1))} preserveAspectRatio="xMinYMin" aria-hidden="true">
                 { Html::VRef(panel::draw(panel, &layout).into()) }
             </svg>
             <span class="strip-says">{ &panel.says }</span>
