@@ -145,8 +145,6 @@ struct Panels {
     rules: RulesPanel,
     strip: StripPage,
     trace: Option<Rc<(Trace, Outline)>>,
-    /// The card that was opened from the trace. Its button *Back* leads there.
-    card_of_trace: Option<String>,
     narrator: Narrator,
     search: Search,
     menu: Menu,
@@ -197,7 +195,6 @@ impl Component for App {
                 rules: RulesPanel::new(link.callback(Msg::Rules)),
                 strip: StripPage::default(),
                 trace: None,
-                card_of_trace: None,
                 narrator: Narrator::default(),
                 search: Search::default(),
                 menu: Menu::default(),
@@ -304,7 +301,6 @@ impl Component for App {
         browser::set_title(&header::title(self.visit.section()));
         self.panels.why.highlight(&self.visit.lab);
         anchors::publish(&self.stage);
-        nouns::paint(&self.visit.lab, &self.shown.caption.about);
         self.panels.why.focus_answer();
         self.panels.logs.pass_focus();
         self.panels

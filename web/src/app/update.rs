@@ -4,7 +4,6 @@ use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
-use crate::features::gallery::view::GalleryAction;
 use crate::features::layout::{FullPage, Overlay, Panel, is_compact};
 use crate::features::live::state as live;
 use crate::features::members::state as members;
@@ -12,14 +11,12 @@ use crate::features::request::{Reply, Request};
 use crate::features::settings::state as settings;
 use crate::features::timeline::state as timeline;
 use crate::features::tour::state as tour;
-use crate::features::tour::view::Press;
 use crate::features::why::state as why;
 use crate::features::{autosave, preferences, side_panel};
 use crate::i18n::Language;
 use crate::stage::Stage;
 use raft_lab::command::search::Choice;
 use raft_lab::modes::focus::Focus;
-use raft_lab::modes::place::Place;
 use raft_lab::visit::Visit;
 use raft_lab::visit::route::Route;
 use raft_lab::visit::share::Subject;
@@ -91,19 +88,7 @@ impl App {
                 .as_mut()
                 .map_or(Reply::NOTHING, |embed| embed.update(msg, &mut self.visit)),
             Msg::Export(msg) => sharing.export.update(msg, lab),
-            Msg::Gallery(msg) => {
-                if let GalleryAction::Begin(card) = &msg {
-                    let is_from_trace = self.visit.layout.full_page == Some(FullPage::Trace);
-                    self.panels.card_of_trace = is_from_trace.then(|| card.name.clone());
-                }
-                gallery::update(msg, &mut self.visit)
-            }
-            Msg::Tour(Press::Back)
-                if tour::before_chapter(lab).is_some()
-                    && matches!(lab.place(), Some(Place::Card(step)) if Some(&step.lesson) == panels.card_of_trace.as_ref()) =>
-            {
-                Request::go_to(Route::from(Place::Lab).under(FullPage::Trace)).into()
-            }
+            Msg::Gallery(msg) => gallery::update(msg, &mut self.visit),
             Msg::Given(msg) => panels.logs.update(msg, lab, runs),
             Msg::Import(msg) => sharing.import.update(msg, lab, self.live.is_watching()),
             Msg::Members(msg) => members::update(msg, lab),
@@ -222,6 +207,7 @@ impl App {
             Request::ClosePage => self.visit.close_page(),
             Request::RevealStage => layout.reveal_stage(),
             Request::GoTo(route) => self.visit.open(route),
+            Request::LeaveCard => self.visit.leave_card(),
             Request::OpenSection(section) => self.visit.open_section(section),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),

@@ -53,6 +53,8 @@ pub enum Request {
     GoTo(Route),
     /// Open a section, as its button in the header does.
     OpenSection(Section),
+    /// Go to what comes before the open card.
+    LeaveCard,
     /// Replace the run with a recording, at this event.
     OpenRun(Box<Recording>, Option<EventId>),
     OpenIncident(Vec<u8>),

@@ -71,6 +71,8 @@ pub struct Visit {
     entries: Entries,
     /// The place when the visit last looked.
     place: Option<Place>,
+    /// The card that was opened from the trace, which therefore comes before it.
+    card_of_trace: Option<String>,
     was_newcomer: bool,
     host: Rc<dyn Host>,
 }
@@ -101,6 +103,7 @@ impl Visit {
             pending: None,
             entries,
             place: None,
+            card_of_trace: None,
             was_newcomer: false,
             host,
         };

@@ -45,6 +45,10 @@ impl Visit {
     /// Goes to a place or a page, as a button does. A presentation goes on.
     pub fn open(&mut self, route: impl Into<Route>) {
         let (route, slides) = (route.into(), self.layout.slides);
+        if let Some(Place::Card(step)) = &route.place {
+            self.card_of_trace =
+                (self.layout.full_page == Some(FullPage::Trace)).then(|| step.lesson.clone());
+        }
         // After a reload, `raftarium open` serves its lesson again.
         let stored = self
             .entries
@@ -75,6 +79,16 @@ impl Visit {
             self.open(FullPage::Chapters);
         } else {
             self.open(section);
+        }
+    }
+
+    /// Goes back from the first stop of a card: to the trace that has led to it, or else to the list.
+    pub fn leave_card(&mut self) {
+        match self.lab.modes().card() {
+            Some(open) if self.card_of_trace.as_ref() == Some(&open.card().name) => {
+                self.open(Route::from(Place::Lab).under(FullPage::Trace));
+            }
+            _ => self.open(Section::Gallery),
         }
     }
 

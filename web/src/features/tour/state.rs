@@ -113,6 +113,7 @@ fn handle(press: Press, lab: &mut Lab) -> Option<Request> {
         Press::Chapters if lab.modes().card().is_some() => return Some(Request::Open(Overlay::Card)),
         Press::Chapters => return Some(Request::go_to(FullPage::Chapters)),
         Press::Section(section) => return Some(Request::OpenSection(section)),
+        Press::LeaveCard => return Some(Request::LeaveCard),
         Press::CopySolution => return Some(Request::CopyRunLink),
         Press::Glossary(word) => return Some(Request::Open(Overlay::Glossary(word))),
     }
@@ -129,7 +130,7 @@ pub fn before_chapter(lab: &Lab) -> Option<Press> {
         .chapter()
         .filter(|open| open.is_built_in() && open.guide().current() == 0)?;
     Some(match chapter_number(lab) {
-        None => Press::Section(Section::Gallery),
+        None => Press::LeaveCard,
         Some(number @ 1..) if tour::has_next(number - 1) => Press::Chapter(number - 1, usize::MAX),
         Some(_) => Press::Chapters,
     })

@@ -28,6 +28,8 @@ pub enum Press {
     Challenge(usize),
     /// Copy a link to the run that solves the challenge.
     CopySolution,
+    /// Go back from the first step of a card.
+    LeaveCard,
     /// Open the list of chapters.
     Chapters,
     /// Open the glossary. If a word is given, mark it.
