@@ -132,7 +132,8 @@ impl Spacetime {
         let mut message_lines = collector.message_lines(cluster, window);
         let heartbeats_hidden = limit_messages(&mut message_lines);
         let mut dots: Vec<Dot> = collector.dots.into_values().collect();
-        dots.sort_unstable_by_key(|dot| (dot.at, dot.lane));
+        // With cached keys of one type, dots and messages share the code of their sort.
+        dots.sort_by_cached_key(|dot| (dot.at, dot.lane as u64));
         if dots.len() > DOTS_MAX {
             dots.retain(|dot| dot.weight > Weight::Step);
         }
@@ -357,7 +358,7 @@ impl Collector {
                     .min(now.max(message_line.sent));
             }
         }
-        found.sort_unstable_by_key(|message_line| (message_line.sent, message_line.left));
+        found.sort_by_cached_key(|message_line| (message_line.sent, message_line.left.0));
         found
     }
 }

@@ -201,7 +201,7 @@ impl Tapes {
             !(matches!(event.what, RealEventKind::Gap) && next == Some(true))
         });
         events.reverse();
-        events.sort_by_key(|event| event.happened);
+        sort_by_time(&mut events, |event| event.happened);
         for event in events {
             ordered.push(if event.at == event.happened {
                 event
@@ -388,13 +388,12 @@ impl MergedTapes {
         let waiting = self.node_tapes.values_mut().map(|source| &mut source.waiting);
         for waiting in waiting.chain([&mut self.events_without_tape]) {
             while let Some(event) = waiting.pop_front_if(|event| event.at < until) {
-                ready.push(event);
+                ready.push(Arc::new(event));
             }
         }
-        // This sort keeps the order of events with the same time, so the events of one node stay in order.
-        ready.sort_by_key(|event| event.at);
+        sort_by_time(&mut ready, |event| event.at);
         for event in ready {
-            self.push(Arc::new(event));
+            self.push(event);
         }
         self.complete = self.complete.max(until);
     }
@@ -515,4 +514,10 @@ pub(crate) fn is_same(arrived: &Envelope, sent: &Envelope) -> bool {
         (Message::InstallSnapshot(_), Message::InstallSnapshot(_)) => arrived.term == sent.term,
         _ => arrived == sent,
     }
+}
+
+/// Keeps the order of events with the same time, so the events of one node stay in order. It is not generic, because each
+/// copy of a sort adds to the page.
+fn sort_by_time(events: &mut [Arc<RealEvent>], time: fn(&RealEvent) -> Instant) {
+    events.sort_by_key(|event| time(event));
 }
