@@ -12,7 +12,7 @@ use raft_lab::story::about::About;
 use raft_lab::story::entry::short_content;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, EntryView, Index, NodeId, Observed, Role, Running, letter};
-use std::cell::{Cell, OnceCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -21,6 +21,8 @@ const SEARCHED_ENTRIES_MAX: u64 = 12;
 
 thread_local! {
     static REPAINT: OnceCell<Callback<()>> = const { OnceCell::new() };
+    /// The noun under the pointer. Firefox updates `:hover` only after the pointer's events.
+    static POINTED: RefCell<Option<Element>> = const { RefCell::new(None) };
     static IS_REQUESTED: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -48,7 +50,14 @@ fn view(text: &str, noun: Noun) -> Html {
         Noun::Command => ("noun-command", String::new()),
     };
     request_paint();
-    let point = Callback::from(|_: PointerEvent| mark_pointed());
+    let point = Callback::from(|event: PointerEvent| {
+        POINTED.set(
+            event
+                .target_dyn_into()
+                .filter(|_| event.type_() == "pointerenter"),
+        );
+        mark_pointed();
+    });
     html! { <span class="noun"><span {class} data-noun={name} onpointerenter={point.clone()} onpointerleave={point}>{ text }</span></span> }
 }
 
@@ -148,7 +157,10 @@ fn mark_pointed() {
     let Some(page) = browser::element(".app") else {
         return;
     };
-    let objects = browser::element("[data-noun]:hover").and_then(|noun| noun.get_attribute("data-objects"));
+    let noun = POINTED
+        .with_borrow(Clone::clone)
+        .filter(|noun| noun.is_connected());
+    let objects = noun.and_then(|noun| noun.get_attribute("data-objects"));
     let wanted: Vec<Element> = objects
         .map(|objects| select_all(&page, &objects))
         .unwrap_or_default();
