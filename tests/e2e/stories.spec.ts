@@ -111,7 +111,7 @@ test("a removed node is labelled so, and can be taken off the stage", async ({ l
   const node = (await lab.leader()) === "B" ? "C" : "B";
   await expect(lab.committed(node)).toHaveCount(1);
   await lab.nodeCommand(node, "remove");
-  await expect(page.locator('.label[data-member="outside"]')).toHaveText("removed");
+  await expect(page.locator('.label[data-member="outside"]')).toHaveText(/^removed, term \d+$/);
   await lab.nodeCommand(node, "take-off");
   await expect(lab.node(node)).toBeHidden();
   expect(await page.locator("[data-link]").evaluateAll((links) => links.filter((link) => link.getClientRects().length > 0).length)).toBe(6);

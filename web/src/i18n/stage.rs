@@ -42,6 +42,14 @@ pub fn island(voters: usize, of: usize, has_majority: bool) -> String {
     }
 }
 
+/// The label of a side during a change of members, which has both numbers for the old and for the new ones.
+pub fn joint_island((old, old_of): (usize, usize), (new, new_of): (usize, usize)) -> String {
+    say!(
+        "old: {old} of {old_of}, new: {new} of {new_of}",
+        "alte: {old} von {old_of}, neue: {new} von {new_of}"
+    )
+}
+
 /// The label of a minority under rules that may let it commit.
 pub fn minority(voters: usize, of: usize) -> String {
     say!(

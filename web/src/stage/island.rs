@@ -75,9 +75,10 @@ impl IslandSvg {
                 f64::midpoint(island.bounds.left, island.bounds.right),
             );
             set_number(&title, "y", island.bounds.top + if compact { 14.0 } else { 21.0 });
-            let text = match mark.has_majority() {
-                false if mark.has_other_quorum => i18n::minority(mark.voters, mark.of),
-                has_majority => i18n::island(mark.voters, mark.of, has_majority),
+            let text = match (mark.outgoing, mark.has_majority()) {
+                (Some(old), _) => i18n::joint_island(old, (mark.voters, mark.of)),
+                (None, false) if mark.has_other_quorum => i18n::minority(mark.voters, mark.of),
+                (None, has_majority) => i18n::island(mark.voters, mark.of, has_majority),
             };
             let (size, text) = fit(&text, if compact { 11.0 } else { 14.0 }, island.bounds.width());
             set_number(&title, "font-size", size);

@@ -427,7 +427,9 @@ impl Stage {
             if let Some(shapes) = self.nodes.get_mut(&mark.id) {
                 // A lesson about votes shows them even after the election.
                 let vote = mark.vote.filter(|_| {
-                    self.focus.votes && mark.fact == Fact::Nothing && mark.running == Running::Running
+                    self.focus.votes
+                        && matches!(mark.fact, Fact::Nothing | Fact::PreVotes(_))
+                        && mark.running == Running::Running
                 });
                 let voted = vote.map(|vote| NodeMark {
                     fact: Fact::Voted(vote),

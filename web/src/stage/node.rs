@@ -502,7 +502,7 @@ fn fact_text(fact: Fact, term: u64) -> String {
         Fact::ReceivingSnapshot(percent) => i18n::receiving_snapshot(percent),
         Fact::Learner => texts::with_term(&i18n::LEARNER, term),
         Fact::Outside => i18n::OUTSIDE.into(),
-        Fact::Removed => texts::REMOVED.into(),
+        Fact::Removed => texts::with_term(&texts::REMOVED, term),
         Fact::Suspended => i18n::SUSPENDED.into(),
         Fact::Halted => i18n::HALTED.into(),
         Fact::Silent(seconds) => i18n::live::silent(seconds),

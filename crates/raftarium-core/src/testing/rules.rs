@@ -123,7 +123,7 @@ rules_of_the_core! {
     lease_ends_with_handover: "dissertation §6.4.1", "a leader that asked another node to take over has no lease for the rest of its term";
 
     // Loyalty, pre-votes and transfers.
-    votes_are_loyal: "dissertation §4.2.3", "a node that hears from a leader does not vote for another node";
+    votes_are_loyal: "dissertation §4.2.3", "a node that hears from a leader ignores vote requests and their terms";
     pre_votes_are_loyal: "dissertation §9.6", "a node that hears from a leader refuses pre-votes";
     pre_vote_keeps_term: "dissertation §9.6", "a pre-vote does not raise the term of any node";
     transfer_waits_for_catch_up: "dissertation §3.10", "a leader transfers leadership only to a node that has all entries";

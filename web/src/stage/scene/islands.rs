@@ -12,6 +12,8 @@ pub struct IslandMark {
     pub voters: usize,
     /// The number of voters in the whole cluster, as far as the island knows.
     pub of: usize,
+    /// During a change of members, both numbers for the old voters. The fields above are then about the new ones.
+    pub outgoing: Option<(usize, usize)>,
     /// The colour of the latest term on the island.
     pub hue: u64,
     /// True if a rewritten rule or a switch may let a minority commit.
@@ -33,14 +35,12 @@ impl IslandMark {
         // During a change of members, the old and the new ones each need a majority.
         let joint =
             (authority_node.map(|node| &node.status.configuration)).filter(|members| members.is_joint());
-        let halves = joint
-            .into_iter()
-            .flat_map(|members| [members.voters(), members.outgoing()]);
-        let mut counts = halves.map(|half| count(&|node| half.contains(&node.id)));
-        let (voters, of) = (counts.find(|(voters, of)| voters * 2 <= *of)).unwrap_or_else(|| count(&votes));
+        let half = |members: &[NodeId]| count(&|node| members.contains(&node.id));
+        let (voters, of) = joint.map_or_else(|| count(&votes), |members| half(members.voters()));
         Self {
             voters,
             of,
+            outgoing: joint.map(|members| half(members.outgoing())),
             hue: hue(here().map(|node| node.status.term.0).max().unwrap_or(0)),
             nodes: group.to_vec(),
             has_other_quorum: false,
@@ -48,8 +48,8 @@ impl IslandMark {
     }
 
     /// Returns true if the island can elect a leader and commit entries.
-    pub const fn has_majority(&self) -> bool {
-        self.voters * 2 > self.of
+    pub fn has_majority(&self) -> bool {
+        self.voters * 2 > self.of && self.outgoing.is_none_or(|(voters, of)| voters * 2 > of)
     }
 }
 
@@ -70,9 +70,17 @@ mod tests {
             ..ConfigurationParts::default()
         };
         nodes[0].status.configuration = Configuration::from_parts(parts).unwrap();
-        for (group, count) in [(&[3, 4, 5][..], (1, 3)), (&[1, 2], (2, 5)), (&[1, 2, 4], (3, 5))] {
+        for (group, old, new, has_majority) in [
+            (&[3, 4, 5][..], 3, 1, false),
+            (&[1, 2], 2, 2, false),
+            (&[1, 2, 4], 3, 2, true),
+        ] {
             let island = IslandMark::of(&ids(group), &nodes, nodes.first());
-            assert_eq!((island.voters, island.of), count);
+            assert_eq!(
+                (island.outgoing, island.voters, island.of),
+                (Some((old, 5)), new, 3)
+            );
+            assert_eq!(island.has_majority(), has_majority);
         }
     }
 }

@@ -108,8 +108,7 @@ impl Scene {
         }
         scene.retired = retired(run);
         for island in &mut scene.islands {
-            island.has_other_quorum =
-                has_other_quorum(cluster) || !cluster.settings().rules.joint_needs_both_majorities;
+            island.has_other_quorum = has_other_quorum(cluster);
         }
         scene.pace = match lab.playing() {
             false => Pace::Paused,

@@ -131,7 +131,7 @@ pub(super) const ROWS: [Row; super::MUTANT_COUNT] = [
         &[Invariant::ReadIsCurrent, Invariant::Linearizable], None),
     ("lease_ends_with_handover", RuleOwner::Core, "fordert ein Leader einen anderen Knoten auf zu übernehmen, hat er für den Rest seines Terms keine Lease mehr",
         &[Invariant::ReadIsCurrent, Invariant::Linearizable], None),
-    ("votes_are_loyal", RuleOwner::Core, "ein Knoten, der von einem Leader hört, stimmt für keinen anderen",
+    ("votes_are_loyal", RuleOwner::Core, "ein Knoten, der von einem Leader hört, ignoriert Stimmanfragen und ihre Terms",
         &[Invariant::Liveness, Invariant::ReadIsCurrent, Invariant::Linearizable], None),
     ("pre_votes_are_loyal", RuleOwner::Core, "ein Knoten, der von einem Leader hört, lehnt Vorabstimmungen ab",
         &[Invariant::Liveness], None),
