@@ -18,7 +18,7 @@ test("challenges are listed from easy to hard", async ({ lab, page }) => {
   expect(await findingsInBothThemes(lab, (theme) => `challenges-${theme}`)).toEqual([]);
   await page.keyboard.press("Escape");
   await expect(list).toHaveCount(0);
-  expect(page.url()).not.toContain("#");
+  await expect(page).not.toHaveURL(/#/);
 });
 
 test("solved challenge says what it teaches, and shows its moves in the list, which Back returns to", async ({ lab, page }) => {

@@ -67,7 +67,8 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
   await expect(page.locator("dialog input, dialog textarea").first()).toHaveValue(`${address}&question=2`);
 });
 
-test("a double click on Next counts once, and the picture says who you are", async ({ lab, page }) => {
+// For a double click, Firefox's driver sends two single clicks.
+test("a double click on Next counts once, and the picture says who you are", { tag: "@chromium" }, async ({ lab, page }) => {
   await page.setViewportSize({ width: 320, height: 700 });
   await page.goto("./#practice/2a/delete");
   for (const number of [1, 2, 3]) {
