@@ -7,22 +7,23 @@ import { join } from "node:path";
 import { chromium } from "@playwright/test";
 
 const { RAFTARIUM_URL: url, RAFTARIUM_ANIMATION: file, RAFTARIUM_BROWSER: executablePath } = process.env;
-const FRAME_MS = 80;
+const FRAME_MS = 120;
+/** The film runs faster than the page, so that it is short. */
+const SPEED = 1.5;
 
 const frames = await mkdtemp(join(tmpdir(), "raftarium-frames-"));
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu", "--force-color-profile=srgb", "--disable-lcd-text"] });
-const page = await browser.newPage({ viewport: { width: 1120, height: 680 }, colorScheme: "light", locale: "en", serviceWorkers: "block" });
-await page.clock.install();
-await page.addInitScript(() => localStorage.setItem("raftarium.newcomer", "no"));
+const page = await browser.newPage({ viewport: { width: 1060, height: 640 }, colorScheme: "light", locale: "en", serviceWorkers: "block" });
+await page.clock.install({ time: 0 });
+await page.clock.pauseAt(1_000);
 await page.goto(url);
-await page.locator("[data-node]").first().waitFor();
+while (!(await page.locator('[data-command="next-sentence"]').isVisible())) await page.clock.runFor(16);
 await page.evaluate(() => document.fonts.ready);
-await page.clock.pauseAt(await page.evaluate(() => Date.now() + 500));
 
 let count = 0;
 async function film(ms) {
   for (let played = 0; played < ms; played += FRAME_MS) {
-    await page.clock.runFor(FRAME_MS);
+    await page.clock.runFor(FRAME_MS * SPEED);
     await page.screenshot({ path: join(frames, `${count++}.png`) });
   }
 }
@@ -58,22 +59,15 @@ async function centre(locator) {
   return { x: x + width / 2, y: y + height / 2 };
 }
 
-// A split, two leaders, and the repair, at the bare address. The film begins once the client keeps writing.
-const caption = (words) => page.locator("[data-caption]").getByText(words);
-const button = (name) => centre(page.locator(`[data-command="${name}"]`));
-while (!(await page.locator('[data-log="E"] [data-index="3"]').isVisible())) await page.clock.runFor(FRAME_MS);
-await film(300);
-await click(await button("split-network"));
-// At reading pace, the button splits between two writes, so that the next one stays on the small side.
-for (let presses = 0; presses < 2; presses++) await page.keyboard.press("+");
-await filmUntil(caption("There are two leaders"));
-await film(1600);
-await click(await button("mend-all"));
-await filmUntil(caption("has repaired"));
-await film(2400);
+// The first visit: an election, a write, and the first invitation.
+await filmUntil(page.locator("[data-invitation]"));
+await film(600);
+await click(await centre(page.locator('[data-node][data-role="leader"] [data-disc]')));
+await filmUntil(page.locator("[data-caption]").getByText("Writes resumed"));
+await film(2000);
 await browser.close();
 
-const filter = "split[a][b];[a]palettegen=max_colors=32:stats_mode=full[p];[b][p]paletteuse=dither=none:diff_mode=rectangle";
+const filter = "split[a][b];[a]palettegen=max_colors=28:stats_mode=full[p];[b][p]paletteuse=dither=none:diff_mode=rectangle";
 const input = ["-framerate", String(1000 / FRAME_MS), "-i", join(frames, "%d.png")];
 execFileSync("ffmpeg", ["-y", "-loglevel", "error", ...input, "-filter_complex", filter, file], { stdio: "inherit" });
 await rm(frames, { recursive: true });
