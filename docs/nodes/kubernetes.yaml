@@ -1,6 +1,6 @@
 # Three nodes on three machines. Change the password in the Secret, and put an image built from the Dockerfile
 # into the StatefulSet. Clients connect to the Service `raftarium-clients`. docs/nodes.md has the steps for a
-# restart. Tests check this file, but it has not run under Kubernetes.
+# restart and for a lost volume. Tests check this file, but it has not run under Kubernetes.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -136,8 +136,8 @@ spec:
       containers:
         - name: node
           image: example.org/raftarium:latest
-          # The first pod has the number 0, the first node the number 1.
-          command: ["sh", "-c", "exec raftarium node --cluster /etc/raftarium/cluster.toml --node $((${HOSTNAME##*-} + 1))"]
+          # The list has the node number of each pod, beginning with raftarium-0.
+          command: ["sh", "-c", "set -- 1 2 3; shift ${HOSTNAME##*-}; exec raftarium node --cluster /etc/raftarium/cluster.toml --node $1"]
           ports:
             - name: redis
               containerPort: 6379

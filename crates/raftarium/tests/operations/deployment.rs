@@ -124,6 +124,25 @@ fn kubernetes_secret_describes_one_node_for_each_pod() {
 }
 
 #[test]
+fn kubernetes_pod_takes_its_node_number_from_the_list() {
+    let set = of_kind("StatefulSet");
+    let script = set["spec"]["template"]["spec"]["containers"][0]["command"][2]
+        .as_str()
+        .unwrap();
+    let script = script.replace("1 2 3", "1 2 4").replace("exec raftarium", "echo");
+    for (pod, node) in [("raftarium-0", 1), ("raftarium-2", 4)] {
+        let output = Command::new("sh")
+            .args(["-c", &format!("HOSTNAME={pod}; {script}")])
+            .output()
+            .unwrap();
+        assert_eq!(
+            String::from_utf8_lossy(&output.stdout),
+            format!("node --cluster /etc/raftarium/cluster.toml --node {node}\n")
+        );
+    }
+}
+
+#[test]
 fn systemd_service_starts_a_node_with_valid_options() {
     let unit = std::fs::read_to_string(docs().join("raftarium@.service")).unwrap();
     let start = unit
