@@ -95,7 +95,9 @@ pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html
 /// Moves the keyboard's focus from a button that is gone or spent to the one that leads on. Must be called after each
 /// rendering.
 pub fn pass_focus() {
-    let is_left = element(":is(.opening-foot, .opening-foot :is(div, [aria-disabled])):focus");
+    let is_left = element(
+        ":is(.opening-foot, .opening-foot :is(div, [aria-disabled], [data-numbered='1'] > .quiet-button)):focus",
+    );
     is_left
         .and_then(|_| element(".opening-foot :is(.strong, [data-command='next-sentence'])"))
         .inspect(focus);
