@@ -1153,7 +1153,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, '[data-occurs="yes"] [data-strip-panel]', 3);
       await visit(page, "logs/1/2&history");
       await user.press("logs-larger");
-      await shows(page, '[data-occurs="yes"] [data-row="C"]');
+      await shows(page, '[data-occurs="yes"] [data-strip-panel]:last-child [data-row="C"]');
     },
     "stage:election watch-election run-from-here back-to-table": async ({ user, page }) => {
       await visit(page, "logs/1,2/1/1");

@@ -80,18 +80,29 @@ async function expectStageSaved(lab: Lab, draw: Draw): Promise<void> {
   const { page } = lab;
   const stage = page.locator(".stage-svg");
   await stage.evaluate((svg) => void (svg.parentElement!.inert = true));
-  await settle(page);
-  await page.waitForFunction(() => document.getAnimations().every((one) => one.playState !== "running"), null, { polling: 20 });
+  const standStill = async () => {
+    await settle(page);
+    await page.waitForFunction(() => document.getAnimations().every((one) => one.playState !== "running"), null, { polling: 20 });
+  };
+  // On a phone, the notice about the file takes room from the stage.
+  const save = async (press: () => Promise<void>) => {
+    const file = await download(page, press);
+    await expect(lab.command("dismiss")).toBeVisible();
+    await lab.command("dismiss").click();
+    await standStill();
+    return file;
+  };
+  await standStill();
   const sentence = await page.locator(".caption-says, .course-caption").first().evaluate((one) => {
     const copy = one.cloneNode(true) as Element;
     copy.querySelectorAll(".unseen").forEach((tip) => tip.remove());
     return copy.textContent!;
   });
-  const { name, bytes } = await download(page, () => lab.share("save-svg"));
+  const { name, bytes } = await save(() => lab.share("save-svg"));
   const svg = bytes.toString();
   expect(name).toMatch(/^raftarium-\w+-\d+ms\.svg$/);
   expect(svg).toMatch(/seed \w+ \u00b7 [\d.]+ s \u00b7 term \d/);
-  const png = (await download(page, () => lab.choose("save-png"))).bytes;
+  const png = (await save(() => lab.choose("save-png"))).bytes;
   const [, top] = numbers(svg.match(/viewBox="([^"]+)"/)![1]);
   const [firstLine] = numbers(svg.match(/<\/g>\s*<text x="[^"]+" y="([^"]+)"[^>]*text-anchor="middle"[^>]*>(?!.*<\/g>)/s)![1]);
   const region = await regionOf(stage, top, firstLine - 20);
