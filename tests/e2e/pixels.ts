@@ -46,8 +46,9 @@ export function regionOf(drawing: Locator, from = -Infinity, to = Infinity): Pro
   );
 }
 
-/** A screenshot of a drawing without the controls that lie on it. */
-export async function screenshotOf(drawing: Locator, { clip }: Region): Promise<Buffer> {
+/** A screenshot of a drawing without the controls that lie on it. A browser draws ligatures such as "ff"; librsvg does not. */
+export async function screenshotOf(drawing: Locator, { clip }: Region, hasLigatures = false): Promise<Buffer> {
+  await drawing.evaluate((svg: SVGElement, value) => void (svg.style.fontVariantLigatures = value), hasLigatures ? "normal" : "none");
   const hide = (svg: SVGElement, isHidden: boolean) => {
     document.querySelector<HTMLElement>(".app")!.style.visibility = isHidden ? "hidden" : "";
     svg.style.visibility = isHidden ? "visible" : "";

@@ -57,8 +57,9 @@ async function expectPlain(page: Page, svg: string, sentences: string[]): Promis
 
 /** Also makes sure that the comparison would notice a cell that is missing, or black. */
 async function expectEqual(drawing: Locator, region: Region, draw: Draw, files: [string, Buffer, Box?][]): Promise<void> {
-  const [page, shot] = [drawing.page(), await screenshotOf(drawing, region)];
+  const page = drawing.page();
   for (const [name, file, part] of files) {
+    const shot = await screenshotOf(drawing, region, name === "PNG");
     const found = await difference(page, shot, file, part);
     if (process.env.RAFTARIUM_DIFFERENCES) console.log("equal", name, found.size);
     if (found.size > TOLERANCE) for (const [side, bytes] of [["page", shot], ["saved", file]] as const) await writeFile(test.info().outputPath(`${name} ${side}.png`), bytes);
@@ -84,7 +85,7 @@ async function expectStageSaved(lab: Lab, draw: Draw): Promise<void> {
     await settle(page);
     await page.waitForFunction(() => document.getAnimations().every((one) => one.playState !== "running"), null, { polling: 20 });
   };
-  // On a phone, the notice about the file takes room from the stage.
+  // On a phone, a notice takes room from the stage.
   const save = async (press: () => Promise<void>) => {
     const file = await download(page, press);
     await expect(lab.command("dismiss")).toBeVisible();
@@ -92,6 +93,7 @@ async function expectStageSaved(lab: Lab, draw: Draw): Promise<void> {
     await standStill();
     return file;
   };
+  if (await lab.command("dismiss").isVisible()) await lab.command("dismiss").click();
   await standStill();
   const sentence = await page.locator(".caption-says, .course-caption").first().evaluate((one) => {
     const copy = one.cloneNode(true) as Element;
