@@ -117,6 +117,9 @@ async function expectStageSaved(lab: Lab, draw: Draw): Promise<void> {
 async function expectStripSaved(lab: Lab, draw: Draw): Promise<void> {
   const { page } = lab;
   const svg = (await download(page, () => lab.command("strip-save").click())).bytes.toString();
+  // On a phone, the strip would move when the notice about the file ends.
+  await lab.command("dismiss").click();
+  await settle(page);
   const panels = await page.locator("[data-strip-panel] svg").all();
   // The file has its panels in other places, and at another size.
   const matrices = [...svg.matchAll(/<g transform="matrix\(([^"]+)\)">(?:<text[^>]*>[^<]*<\/text>)+<g id="logs-\d+" transform="matrix\(([^"]+)\)"/g)];
