@@ -41,6 +41,21 @@ pub(crate) fn run() -> Result<()> {
     assemble::assemble(&staging, &options)
 }
 
+/// Chosen for the compressed size: -Oz gives a smaller file that is 14 KB larger compressed.
+const WASM_OPT_PASSES: [&str; 9] = [
+    "-O1",
+    // Runs of zeros compress better than the data segments that would replace them.
+    "--skip-pass=memory-packing",
+    "--dae-optimizing",
+    "--rse",
+    "--optimize-instructions",
+    "--remove-unused-brs",
+    "--merge-blocks",
+    "--vacuum",
+    // Similar functions become neighbours.
+    "--reorder-functions-by-name",
+];
+
 /// Runs wasm-opt on each module. Trunk could do this, but its build fails if wasm-opt is too old (as Debian's
 /// is), or is missing and cannot be downloaded.
 fn optimise(staging: &Path) -> Result<()> {
@@ -55,9 +70,8 @@ fn optimise(staging: &Path) -> Result<()> {
         .iter()
         .filter(|path| name_of(path).ends_with(".wasm"))
     {
-        // Functions sorted by name compress best. -Oz gives a smaller file that is 14 KB larger compressed.
         let output = Command::new(wasm_opt)
-            .args(["-O1", "--dae-optimizing", "--reorder-functions-by-name"])
+            .args(WASM_OPT_PASSES)
             .arg(module)
             .arg("--output")
             .arg(module)

@@ -23,8 +23,8 @@ const STYLESHEETS: [&str; 8] = [
     "web/element/js/element.css",
 ];
 
-/// Options for wasm-opt: those of tools/page-build, and the WebAssembly features that rustc's output uses. Do not
-/// enable newer features, because older browsers could not run the program.
+/// Options for wasm-opt: the main passes of tools/page-build, and the WebAssembly features that rustc's output uses.
+/// Do not enable newer features, because older browsers could not run the program.
 const WASM_OPT_ARGS: [&str; 10] = [
     "-O1",
     "--disable-compact-imports",
