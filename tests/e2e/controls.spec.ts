@@ -1251,6 +1251,9 @@ const ELSEWHERE: Record<string, string> = {
 
 /** These areas run only with `--all`. Their controls mostly change what is shown, and other specs press them daily. */
 const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
+/** The keyboard operates all areas with `--all`, and daily these three, which have each kind of control. */
+const DAILY_WITH_KEYBOARD = ["links, messages and the client", "inspector of a link", "time"];
+const isDaily = (area: string, device: string) => (device === "mouse" ? !LONG.includes(area) : DAILY_WITH_KEYBOARD.includes(area));
 
 const namesOf = (checks: Checks) => Object.keys(checks).flatMap((names) => names.split(" "));
 const KNOWN = [...Object.values({ ...AREAS, ...OTHER_PAGES }).flatMap(namesOf), ...Object.keys(ELSEWHERE)];
@@ -1294,7 +1297,7 @@ class FocusedUser extends KeyboardUser {
 
 for (const [device, UserOfDevice] of [["mouse", MouseUser], ["keyboard", FocusedUser]] as const)
   for (const [area, checks] of Object.entries({ ...AREAS, ...OTHER_PAGES }))
-    test(`${area}: each control works with the ${device} @chromium`, daily(!LONG.includes(area)), async ({ lab, page, complaints }) => {
+    test(`${area}: each control works with the ${device} @chromium`, daily(isDaily(area, device)), async ({ lab, page, complaints }) => {
       test.slow();
       const [user, cluster] = [new UserOfDevice(lab, KNOWN), new Cluster(lab)];
       // Its check damages a file.
