@@ -57,15 +57,6 @@ pub(super) fn first() -> Result<()> {
     run_checked(first_tier("--tests").args(["--", "--skip=explore::exhaustive::"]))
 }
 
-/// With all cases, these take five minutes together. The first tier runs a few of their cases, and `cargo xtask check` all.
-const LONG_LAB_SWEEPS: [&str; 5] = [
-    "modes::opening::tests::one_fault::",
-    "modes::opening::tests::whole_visits::",
-    "story::tests::deviations::",
-    "strip::tests::each_prepared_edit",
-    "visit::tests::walk::",
-];
-
 /// Uses the build of plain `cargo test`, and all cases of the sweeps. Options for the test programs may follow.
 fn workspace(targets: &str) -> Result<Cmd<'static>> {
     // Many tests wait for processes or timers.
@@ -79,13 +70,16 @@ pub(super) fn core_sweeps() -> Result<()> {
     run_checked(first_tier("--test=core --test=codec").env("RAFTARIUM_CASES", "all"))
 }
 
-pub(super) fn all_but_core() -> Result<()> {
-    let skipped = LONG_LAB_SWEEPS.map(|name| format!("--skip={name}"));
-    run_checked(workspace("--exclude=raftarium-core --tests")?.args(skipped))
+/// The first tier runs the lab's tests with a few cases. With all cases, they take eight minutes.
+const WITHOUT_CORE_AND_LAB: &str = "--exclude=raftarium-core --exclude=raft-lab";
+
+pub(super) fn all_but_core_and_lab() -> Result<()> {
+    run_checked(workspace(&format!("{WITHOUT_CORE_AND_LAB} --tests"))?)
 }
 
+/// Runs the unit tests of all crates, because selecting the lab would build its dependencies with other features.
 pub(super) fn lab_sweeps() -> Result<()> {
-    run_checked(workspace("--exclude=raftarium-core --lib")?.args(LONG_LAB_SWEEPS))
+    run_checked(workspace("--exclude=raftarium-core --lib")?)
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
@@ -157,13 +151,14 @@ mod tests {
 
     use super::*;
 
-    /// Returns the crates that this option would build with other features than plain `cargo test` does.
-    fn built_twice(option: &str) -> Result<Vec<String>> {
-        let tree = |option: Option<&str>| {
-            let text = cmd!("cargo tree --workspace --prefix none --format '{p} [{f}]' {option...}").read();
+    /// Returns the crates that these options would build with other features than plain `cargo test` does.
+    fn built_twice(options: &str) -> Result<Vec<String>> {
+        let tree = |options: &str| {
+            let options = options.split_whitespace();
+            let text = cmd!("cargo tree --workspace --prefix none --format '{p} [{f}]' {options...}").read();
             text.map(|text| text.replace(" (*)", ""))
         };
-        let (selected, all) = (tree(Some(option))?, tree(None)?);
+        let (selected, all) = (tree(options)?, tree("")?);
         let differs = |line: &&str| !line.is_empty() && !all.contains(line);
         let names = selected.lines().filter(differs);
         let names = BTreeSet::from_iter(names.filter_map(|line| line.split(' ').next()));
@@ -173,7 +168,7 @@ mod tests {
     /// If this fails, name the features that differ in tools/torture/Cargo.toml.
     #[test]
     fn builds_share_their_dependencies_with_that_of_cargo_test() -> Result<()> {
-        assert_eq!(built_twice("--exclude=raftarium-core")?, [""; 0]);
+        assert_eq!(built_twice(WITHOUT_CORE_AND_LAB)?, [""; 0]);
         assert_eq!(
             built_twice("--no-default-features")?,
             [
