@@ -11,6 +11,7 @@ mod sizes;
 mod styles;
 mod texts;
 mod trunk_hook;
+mod wasm_opt;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -22,6 +23,8 @@ use licences::Product;
 const USAGE: &str = "usage:
   page-build trunk-hook
       assemble the page in Trunk's staging directory
+  page-build optimise DIR
+      run wasm-opt on the WebAssembly modules
   page-build sizes DIR
       print the sizes of the page's files, and fail if it is too large
   page-build publish DIR
@@ -44,6 +47,7 @@ fn main() -> ExitCode {
 fn run(words: &[String]) -> Result<()> {
     match Vec::from_iter(words.iter().map(String::as_str))[..] {
         ["trunk-hook"] => trunk_hook::run(),
+        ["optimise", directory] => wasm_opt::optimise(Path::new(directory)),
         ["publish", directory] => publish::publish(Path::new(directory)),
         ["sizes", directory] => sizes::check(Path::new(directory)),
         ["licences", "element", directory] => licences::write(Product::Element, Path::new(directory)),

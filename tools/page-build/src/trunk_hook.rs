@@ -1,13 +1,13 @@
 //! Trunk's `post_build` hook, which turns the staging directory into a working page.
 
 use std::env;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 
 use crate::assemble::{self, Options};
-use crate::files::{list, name_of, read_text, write};
+use crate::files::{read_text, write};
+use crate::wasm_opt;
 
 /// The address at which the page will be published. `cargo xtask dist --address` sets it.
 const ADDRESS_VARIABLE: &str = "RAFTARIUM_PAGE_ADDRESS";
@@ -18,7 +18,7 @@ pub(crate) fn run() -> Result<()> {
     let staging = env::var_os("TRUNK_STAGING_DIR").context("only Trunk runs `trunk-hook`: see Trunk.toml")?;
     let staging = PathBuf::from(staging);
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
-    if is_release && let Err(error) = optimise(&staging) {
+    if is_release && let Err(error) = wasm_opt::optimise(&staging) {
         eprintln!(
             "warning: {error:#}. The page works, but is a third larger. `npm install -g binaryen` installs a \
              current wasm-opt."
@@ -39,49 +39,6 @@ pub(crate) fn run() -> Result<()> {
         address: address.as_deref(),
     };
     assemble::assemble(&staging, &options)
-}
-
-/// Chosen for the compressed size: -Oz gives a smaller file that is 14 KB larger compressed.
-const WASM_OPT_PASSES: [&str; 9] = [
-    "-O1",
-    // Runs of zeros compress better than the data segments that would replace them.
-    "--skip-pass=memory-packing",
-    "--dae-optimizing",
-    "--rse",
-    "--optimize-instructions",
-    "--remove-unused-brs",
-    "--merge-blocks",
-    "--vacuum",
-    // Similar functions become neighbours.
-    "--reorder-functions-by-name",
-];
-
-/// Runs wasm-opt on each module. Trunk could do this, but its build fails if wasm-opt is too old (as Debian's
-/// is), or is missing and cannot be downloaded.
-fn optimise(staging: &Path) -> Result<()> {
-    // npm installs a batch file on Windows, which `Command` finds only by its full name.
-    let has_batch_file = cfg!(windows) && Command::new("wasm-opt.cmd").arg("--version").output().is_ok();
-    let wasm_opt = if has_batch_file {
-        "wasm-opt.cmd"
-    } else {
-        "wasm-opt"
-    };
-    for module in list(staging)?
-        .iter()
-        .filter(|path| name_of(path).ends_with(".wasm"))
-    {
-        let output = Command::new(wasm_opt)
-            .args(WASM_OPT_PASSES)
-            .arg(module)
-            .arg("--output")
-            .arg(module)
-            .output()
-            .context("cannot run wasm-opt")?;
-        let errors = String::from_utf8_lossy(&output.stderr);
-        let first_error = errors.lines().next().unwrap_or_default();
-        ensure!(output.status.success(), "wasm-opt failed: {first_error}");
-    }
-    Ok(())
 }
 
 /// Relaxes the content security policy for Trunk's reload script. It is inline, the server changes its text

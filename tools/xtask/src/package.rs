@@ -4,7 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use xshell::Cmd;
 
 use crate::page;
@@ -23,21 +23,6 @@ const STYLESHEETS: [&str; 8] = [
     "web/element/js/element.css",
 ];
 
-/// Options for wasm-opt: the main passes of tools/page-build, and the WebAssembly features that rustc's output uses.
-/// Do not enable newer features, because older browsers could not run the program.
-const WASM_OPT_ARGS: [&str; 10] = [
-    "-O1",
-    "--disable-compact-imports",
-    "--dae-optimizing",
-    "--reorder-functions-by-name",
-    "--enable-bulk-memory",
-    "--enable-nontrapping-float-to-int",
-    "--enable-reference-types",
-    "--enable-sign-ext",
-    "--enable-mutable-globals",
-    "--enable-multivalue",
-];
-
 pub(crate) fn build() -> Result<()> {
     let tsc = prepare()?;
     sh().remove_path("package")?;
@@ -48,9 +33,7 @@ pub(crate) fn build() -> Result<()> {
     copy(sources().join("program"), "package/program")?;
     // The compiler does not emit declaration files that it was given.
     sh().copy_file(sources().join("react.d.ts"), "package")?;
-    let module = "package/program/raftarium_bg.wasm";
-    let wasm_opt = tools::find("wasm-opt").context("npm has not installed wasm-opt")?;
-    cmd!("{wasm_opt} {WASM_OPT_ARGS...} {module} -o {module}").run()?;
+    page::page_build("optimise").arg("package/program").run()?;
     page::page_build("licences").args(["element", "package"]).run()?;
     println!("The package is in package/. `npm pack` makes one file of it.");
     Ok(())
