@@ -26,7 +26,7 @@ type Stage = (
 
 const OTHER_TESTS: &str = "These tests cover the main job, with a few cases of each sweep. The others:
   cargo test                 every native test, also those of the checker and the nodes
-  cargo xtask test --rest    the same with all cases, then real clients and the published page";
+  cargo xtask test --rest    most of them with all cases, then real clients and the published page";
 
 pub(crate) fn run(flags: &Test) -> Result<()> {
     if flags.list {
@@ -64,6 +64,7 @@ fn choose(flags: &Test) -> Result<Vec<Stage>> {
             "wasm-sim" | "wasm-web" => "wasm",
             "unsplit" => "dist",
             "nodes" => "native",
+            "lab-sweeps" => "sweeps",
             "tables" | "mutants" | "planted" => "ignored",
             name => name,
         };

@@ -70,16 +70,15 @@ pub(super) fn core_sweeps() -> Result<()> {
     run_checked(first_tier("--test=core --test=codec").env("RAFTARIUM_CASES", "all"))
 }
 
-/// The first tier runs the lab's tests with a few cases. With all cases, they take eight minutes.
-const WITHOUT_CORE_AND_LAB: &str = "--exclude=raftarium-core --exclude=raft-lab";
+/// The first tier runs the tests of these crates with a few cases. [`core_sweeps`] and [`sweeps`] run all cases.
+const WITHOUT_CORE_SIM_AND_LAB: &str = "--exclude=raftarium-core --exclude=raft-sim --exclude=raft-lab";
 
-pub(super) fn all_but_core_and_lab() -> Result<()> {
-    run_checked(workspace(&format!("{WITHOUT_CORE_AND_LAB} --tests"))?)
+pub(super) fn other_crates() -> Result<()> {
+    run_checked(workspace(&format!("{WITHOUT_CORE_SIM_AND_LAB} --tests"))?)
 }
 
-/// Runs the unit tests of all crates, because selecting the lab would build its dependencies with other features.
-pub(super) fn lab_sweeps() -> Result<()> {
-    run_checked(workspace("--exclude=raftarium-core --lib")?)
+pub(super) fn sweeps() -> Result<()> {
+    run_checked(cargo_test("--package=raft-sim --package=raft-lab --tests").env("RAFTARIUM_CASES", "all"))
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
@@ -168,7 +167,7 @@ mod tests {
     /// If this fails, name the features that differ in tools/torture/Cargo.toml.
     #[test]
     fn builds_share_their_dependencies_with_that_of_cargo_test() -> Result<()> {
-        assert_eq!(built_twice(WITHOUT_CORE_AND_LAB)?, [""; 0]);
+        assert_eq!(built_twice(WITHOUT_CORE_SIM_AND_LAB)?, [""; 0]);
         assert_eq!(
             built_twice("--no-default-features")?,
             [

@@ -56,7 +56,7 @@ const FIRST_TIER: &[Stage] = &[
 #[rustfmt::skip]
 const SECOND_TIER: &[Stage] = &[
     ("core-sweeps", native::core_sweeps, &[], "the core, with all cases of its sweeps"),
-    ("native", native::all_but_core_and_lab, &[CPP], "`cargo test` of the other crates except the lab, with all cases: also checker, nodes and commands"),
+    ("native", native::other_crates, &[CPP], "all crates except core, simulator and lab, with all cases: also checker, nodes and commands"),
     ("clients", native::clients, system::CLIENTS, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
     ("packages", packages, &[CPP, CURL], "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
     ("examples", examples, &[CPP], "the examples in the documentation run"),
@@ -77,7 +77,7 @@ const LONG_TIER: &[Stage] = &[
     ("systems", systems, &[CLIPPY], "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, &[GIT], "the core passes the published tests of etcd's raft"),
     ("release", native::release, &[], "recordings replay to the same fingerprints in a release build"),
-    ("lab-sweeps", native::lab_sweeps, &[CPP], "unit tests with all cases, also those of the lab"),
+    ("sweeps", native::sweeps, &[], "the simulator and the lab, with all cases and the exhaustive search"),
     ("ignored", native::ignored, system::CLIENTS, "the ignored tests: long sweeps, and bugs that a script plants for the checker"),
     ("latest-trunk", latest_trunk, PAGE, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
     ("stops", stops, PAGE_AND_BINARY, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
