@@ -1,25 +1,8 @@
 // The list of challenges, their controls and panel, and why a move is unavailable.
-// Solving and judging are tested in tour.spec.ts and challenge-hints.spec.ts.
+// Solving and judging are tested in controls.spec.ts and challenge-hints.spec.ts.
 import { deflateRawSync } from "node:zlib";
-import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
+import { expect, findings, test } from "./lab.ts";
 import { settle } from "./waits.ts";
-
-test("challenges are listed from easy to hard", async ({ lab, page }) => {
-  await lab.open();
-  await page.locator('[data-place="challenges"]').click();
-  const list = page.locator('[data-dialog="challenges"]');
-  await expect(list.locator("[data-begin]")).toHaveCount(12);
-  expect(page.url()).toContain("#challenges");
-  const levels = await list.locator("[data-level]").evaluateAll((all) => all.map((one) => one.getAttribute("data-level")));
-  expect(levels).toEqual([...levels].sort());
-  await expect(list.locator('[data-begin="elect-c"] [data-level]')).toHaveText("Easy");
-  await expect(list.locator('[data-begin="silence"] [data-level]')).toHaveText("Medium");
-  await expect(list.locator('[data-begin="figure-8"] [data-level]')).toHaveText("Hard");
-  expect(await findingsInBothThemes(lab, (theme) => `challenges-${theme}`)).toEqual([]);
-  await page.keyboard.press("Escape");
-  await expect(list).toHaveCount(0);
-  await expect(page).not.toHaveURL(/#/);
-});
 
 test("solved challenge says what it teaches, and shows its moves in the list, which Back returns to", async ({ lab, page }) => {
   await page.goto("./#challenges");

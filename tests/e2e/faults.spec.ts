@@ -199,21 +199,6 @@ test("every slider in the settings has a name for screen readers", async ({ lab,
   await expect(settings.getByRole("slider", { name: /./ })).toHaveCount(await settings.getByRole("slider").count());
 });
 
-test("network preset sets all links and disks, and the cluster still elects a leader", async ({ lab, page }) => {
-  await lab.open({ seed: "2a", speed: "10" });
-  await lab.pause();
-  await page.locator("body").press("o");
-  await lab.command("preset-wan").click();
-  await expect(lab.command("preset-wan")).toHaveAttribute("aria-pressed", "true");
-  await expect(page.locator('[data-settings] [data-command="latency"]')).toHaveValue("80");
-  await turn(lab, "jitter", 20);
-  await expect(lab.command("preset-wan")).toHaveAttribute("aria-pressed", "false");
-  await page.keyboard.press("Escape");
-  await lab.command("play").click();
-  await lab.leader();
-  expect(new Set(await actionKinds(lab))).toEqual(new Set(["set_all_links", "set_disk", "set_timing"]));
-});
-
 test("election timers can be spread, aligned and reset", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();

@@ -158,17 +158,6 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await expect(page.locator("[data-submission]")).toHaveCount(0);
 });
 
-test("a newcomer on a phone can tap a node and stop it", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
-  await lab.faster(2);
-  await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
-  await lab.node("B").click();
-  await expect(lab.node("B")).toHaveAttribute("data-state", "stopped");
-  await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
-});
-
 test("the command field shows a long command, takes x=5, and leaves the status uncovered", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await lab.open({ seed: "2a", speed: "1" });

@@ -101,12 +101,6 @@ test("Back goes from a card's run to the gallery, and from there to the unchange
   }
 });
 
-test("a newcomer can open the gallery", async ({ lab, page }) => {
-  await page.goto("./");
-  await page.locator('[data-place="gallery"]').first().click();
-  await expect(list(lab).locator("[data-card]").first()).toBeVisible();
-});
-
 test("a card takes a bet, shows the loss, repeats it with the rule on, and ends at the list", async ({ lab, page }) => {
   await at(lab, "gallery/wiped-disk");
   for (const stop of ["rule", "commit", "fault"]) {

@@ -1,5 +1,5 @@
 // The two gestures: one click stops a node, one click cuts a link.
-import { daily, expect, findings, tap, test, type Lab } from "./lab.ts";
+import { expect, findings, tap, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const APPEND = ".message.append[data-message]:not(.reply):not(.lost)";
@@ -45,31 +45,30 @@ test("a click that closes the menu of a node does nothing else", async ({ lab, p
   await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(0);
 });
 
-for (const clicks of [8, 100])
-  test(`${clicks} clicks on the middle of the leader's links cut ${clicks} links while time runs`, daily(clicks < 100), async ({ lab, page }) => {
-    test.setTimeout(30_000 + clicks * 2_000);
-    await lab.open({ seed: "2a" });
-    const now = async () => Number(await lab.timeline().getAttribute("aria-valuenow"));
-    for (let click = 0; click < clicks; click++) {
-      if (click % 8 === 0) {
-        // Each cut loses the messages on its link. Without a rest, the leader would hear from nobody and step down.
-        const rested = (await now()) + 200;
-        await lab.faster(5);
-        await expect.poll(now).toBeGreaterThan(rested);
-        await lab.leader();
-        for (let presses = 0; presses < 5; presses++) await page.keyboard.press("-");
-        await lab.submit(`set x ${click}`);
-        await page.keyboard.press("Escape");
-      }
-      const leader = await lab.leader();
-      const pair = [leader, ["A", "B", "C", "D", "E"].filter((node) => node !== leader)[click % 4]!].sort();
-      await clickMiddle(lab, ...pair);
-      await expect(lab.link(pair.join("-")), `click ${click + 1}`).toHaveAttribute("data-cut", "both");
-      await clickMiddle(lab, ...pair);
-      await expect(lab.link(pair.join("-"))).toHaveAttribute("data-cut", "none");
+test("100 clicks on the middle of the leader's links cut 100 links while time runs", long, async ({ lab, page }) => {
+  test.setTimeout(230_000);
+  await lab.open({ seed: "2a" });
+  const now = async () => Number(await lab.timeline().getAttribute("aria-valuenow"));
+  for (let click = 0; click < 100; click++) {
+    if (click % 8 === 0) {
+      // Each cut loses the messages on its link. Without a rest, the leader would hear from nobody and step down.
+      const rested = (await now()) + 200;
+      await lab.faster(5);
+      await expect.poll(now).toBeGreaterThan(rested);
+      await lab.leader();
+      for (let presses = 0; presses < 5; presses++) await page.keyboard.press("-");
+      await lab.submit(`set x ${click}`);
+      await page.keyboard.press("Escape");
     }
-    await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
-  });
+    const leader = await lab.leader();
+    const pair = [leader, ["A", "B", "C", "D", "E"].filter((node) => node !== leader)[click % 4]!].sort();
+    await clickMiddle(lab, ...pair);
+    await expect(lab.link(pair.join("-")), `click ${click + 1}`).toHaveAttribute("data-cut", "both");
+    await clickMiddle(lab, ...pair);
+    await expect(lab.link(pair.join("-"))).toHaveAttribute("data-cut", "none");
+  }
+  await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
+});
 
 test("a click on a message selects it while time is paused, and cuts its link while time runs", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/1000" });

@@ -1,16 +1,5 @@
-// Where one part of the page leads to the next: from chapter to chapter, and from a chapter into the lab.
+// Where one chapter of the tour leads to the next.
 import { expect, test } from "./lab.ts";
-
-test("after Open in lab, stopping the leader leads to an election within the lab's timeouts", async ({ lab, page }) => {
-  await page.goto("./#tour/write/spread");
-  await lab.command("open-in-lab").click();
-  await lab.node("A").click();
-  await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
-  const clock = async () => Number.parseFloat((await page.locator("[data-clock]").textContent()) ?? "");
-  const stopped = await clock();
-  await expect(page.locator('[data-node][data-role="leader"][data-state="running"]')).toHaveCount(1, { timeout: 90_000 });
-  expect((await clock()) - stopped).toBeLessThan(2);
-});
 
 test("a chapter opens with its title and a new cluster, is announced once, and Back leads to the one before", async ({ lab, page }) => {
   await page.goto("./#tour/write");

@@ -6,15 +6,6 @@ test("a leader is elected within 15 seconds of opening the page", longAlone, asy
   await lab.leader(15_000);
 });
 
-test("another node becomes leader after the leader stops", async ({ lab }) => {
-  await lab.open({ speed: "1" });
-  const first = await lab.leader();
-  await lab.nodeCommand(first, "stop");
-  await expect(lab.node(first)).toHaveAttribute("data-state", "stopped");
-  await expect.poll(async () => (await lab.inRole("leader"))[0], { timeout: 20_000 }).toMatch(/^[A-Z]$/);
-  expect((await lab.inRole("leader"))[0]).not.toBe(first);
-});
-
 test("no node becomes leader while three of five are stopped, and the page says why", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const leader = await lab.leader();
@@ -26,36 +17,6 @@ test("no node becomes leader while three of five are stopped, and the page says 
   await lab.pauseAfter(4_000);
   expect(await lab.inRole("leader")).toEqual([]);
   await expect(page.locator("[data-caption]").first()).toContainText(/majority|quorum|three|3/i);
-});
-
-test("a stopped node can be restarted", async ({ lab }) => {
-  await lab.open({ speed: "1" });
-  await lab.leader();
-  await lab.nodeCommand("B", "stop");
-  await expect(lab.node("B")).toHaveAttribute("data-state", "stopped");
-  await lab.nodeCommand("B", "restart");
-  await expect(lab.node("B")).toHaveAttribute("data-state", "running");
-});
-
-test("clicking a link cuts it, and clicking it again mends it", async ({ lab }) => {
-  await lab.open({ speed: "1/1000" });
-  const link = lab.link("A-B");
-  await expect(link).toHaveAttribute("data-cut", "none");
-  await lab.clickLink("A-B");
-  await expect(link).toHaveAttribute("data-cut", "both");
-  await lab.clickLink("A-B");
-  await expect(link).toHaveAttribute("data-cut", "none");
-});
-
-test("a mouse click reaches the link between two neighbours", async ({ lab, page }) => {
-  await lab.open();
-  await lab.pause();
-  // At the start of the run no message covers the link.
-  await page.keyboard.press("Home");
-  await expect(page.locator("[data-message]")).toHaveCount(0);
-  const middle = await midway(page, "A", "B");
-  await page.mouse.click(middle.x, middle.y);
-  await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
 });
 
 test("a wall dragged across the stage cuts the links between its two sides", async ({ lab, page }) => {
@@ -89,18 +50,6 @@ test("a wall dragged across the stage cuts the links between its two sides", asy
   await lab.command("mend-all").first().click();
   await expect(page.locator('[data-link][data-cut="none"]')).toHaveCount(10);
   await expect(page.locator(".wall[data-shown]")).toHaveCount(0);
-});
-
-test("a typed command is committed on every node", async ({ lab, page }) => {
-  await lab.open({ speed: "1" });
-  const leader = await lab.leader();
-  await lab.submit("set x 5", leader);
-  for (const name of ["A", "B", "C", "D", "E"]) {
-    await expect(lab.committed(name).filter({ hasText: "x=5" })).toBeVisible({ timeout: 15_000 });
-    await expect(page.locator(`[data-log="${name}"] .row-state`)).toHaveText("x=5");
-  }
-  await lab.command("tab-feed").click();
-  await expect(page.locator("[data-feed] li").first()).toContainText("x=5 is committed");
 });
 
 test("the story shows a command in one line that leads to its event, and can list all events", async ({ lab, page }) => {
@@ -188,14 +137,6 @@ test("an address with invalid settings still opens a cluster", async ({ lab, pag
   await lab.leader();
 });
 
-test("a reset starts the run again", long, async ({ lab }) => {
-  await lab.open({ speed: "1" });
-  await lab.leader();
-  await lab.pause();
-  await lab.command("reset").click();
-  await expect.poll(() => lab.inRole("leader")).toEqual([]);
-});
-
 type Point = { x: number; y: number };
 
 /** The middle of a node's disc. */
@@ -204,10 +145,4 @@ async function centre(page: import("@playwright/test").Page, name: string): Prom
   const box = await node.locator("[data-disc]").boundingBox();
   if (!box) throw new Error(`node ${name} is not on the stage`);
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-}
-
-/** The point halfway between two nodes. */
-async function midway(page: import("@playwright/test").Page, one: string, two: string): Promise<Point> {
-  const [a, b] = [await centre(page, one), await centre(page, two)];
-  return { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
 }

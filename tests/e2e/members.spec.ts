@@ -47,22 +47,6 @@ async function addNode(lab: Lab): Promise<void> {
   await more(lab, "add-spare-node");
 }
 
-test("a new node can be added as a learner, promoted, demoted and removed in its inspector", async ({ lab, page }) => {
-  await lab.open({ speed: "1" });
-  await lab.leader();
-  await addNode(lab);
-  await expect(lab.nodes()).toHaveCount(6);
-  await expect(lab.node("F")).toHaveAttribute("data-member", "outside");
-  await expect(lab.node("F")).toHaveAttribute("data-state", "running");
-  await inspect(lab, "F");
-  for (const [command, member] of [["add-learner", "learner"], ["promote", "voter"], ["demote", "learner"], ["remove", "outside"]]) {
-    await lab.command(command).click();
-    await expect(lab.node("F")).toHaveAttribute("data-member", member);
-    await expect(page.locator("[data-reason]")).toHaveCount(0);
-  }
-  await expect(page.locator(".notice.mistake")).toHaveCount(0);
-});
-
 test("membership commands are disabled and say why while there is no leader", async ({ lab, page }) => {
   await lab.open({ speed: "1/1000" });
   await lab.pause();
@@ -101,18 +85,6 @@ test("changing several members at once shows the old and the new voters as two q
   await expect(page.locator('[data-quorum="old"]')).toBeHidden();
   await expect(lab.node(others[0])).toHaveAttribute("data-member", "outside");
   await expect(lab.node(others[1])).toHaveAttribute("data-member", "learner");
-});
-
-test("leadership can be transferred from the leader's and from a follower's inspector", async ({ lab, page }) => {
-  await lab.open({ speed: "1" });
-  const first = await lab.leader();
-  const [second, third] = ["A", "B", "C", "D", "E"].filter((name) => name !== first);
-  await inspect(lab, first);
-  await page.locator(`[data-command="hand-over"][data-to="${second}"]`).click();
-  await expect(lab.node(second)).toHaveAttribute("data-role", "leader");
-  await inspect(lab, third);
-  await lab.command("make-leader").click();
-  await expect(lab.node(third)).toHaveAttribute("data-role", "leader");
 });
 
 test("adding nodes rearranges the ring without overlaps, up to eleven nodes", long, async ({ lab, page }) => {

@@ -26,6 +26,7 @@ test("the opening goes on after the tour, the lab, another tab and a reload", as
     await isBack(`the ${visit} visit to the tour`);
   }
   await page.locator('[data-place="gallery"]').click();
+  await expect(page.locator('[data-dialog="gallery"] [data-card]').first()).toBeVisible();
   await expect(opening(lab)).toHaveCount(0);
   await lab.command("opening").click();
   await isBack("the cards");

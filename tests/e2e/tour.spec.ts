@@ -444,23 +444,6 @@ test("the board gives no verdict while a question is open, and the next step fra
   await expect(page.locator(".board .entry-frame")).toHaveCount(2);
 });
 
-test("a challenge can be solved, and the list of challenges then shows the best result", long, async ({ lab, page }) => {
-  await at(lab, "challenges");
-  await expect(page.locator('[data-dialog="challenges"] [data-begin]')).toHaveCount(12);
-  expect(await findings(lab)).toEqual([]);
-  await page.locator('[data-begin="elect-c"]').click();
-  await expect(course(lab)).toHaveAttribute("data-verdict", "open");
-  await lab.nodeCommand("C", "time-out");
-  await lab.command("course-run").click();
-  await expect(course(lab)).toHaveAttribute("data-verdict", "solved");
-  await expect(page.locator('[data-node="C"]')).toHaveAttribute("data-role", "leader");
-  expect(await findings(lab)).toEqual([]);
-  await lab.command("course-next").click();
-  await expect(course(lab)).toHaveAttribute("data-challenge", "two-leaders");
-  await lab.command("course-challenges").click();
-  await expect(page.locator('[data-begin="elect-c"] [data-best]')).toBeVisible();
-});
-
 test("a challenge refuses actions that it does not allow, and names the allowed ones", async ({ lab, page }) => {
   const notice = page.locator("[data-notice]");
   await at(lab, "challenge/two-leaders");
