@@ -151,6 +151,8 @@ for (const [width, height] of [
         for (const stage of stages) expect(stage.bottom).toBeLessThanOrEqual((foot?.top ?? 0) + 1);
       });
 
+      // A window that is too low for two stages scrolls.
+      if (height < 800) return;
       test(`controls stay visible in a comparison with correct Raft: ${on}`, options, async ({ lab, page }) => {
         await page.goto(`./?lang=${language}#gallery/figure-8`);
         await compare(lab);
@@ -164,11 +166,10 @@ for (const [width, height] of [
             const met = document.elementFromPoint(box.left + box.width / 2, box.top + box.height / 2);
             return box.bottom > innerHeight || met?.closest("[data-command]")?.getAttribute("data-command") !== name;
           }), hands);
-        // A window that is too low for two stages scrolls.
-        if (height >= 800) expect(away).toEqual([]);
+        expect(away).toEqual([]);
         const steps = await seen(page, "[data-disc]");
         const time = await seen(page, ".transport-buttons button");
-        for (const disc of steps) if (height >= 800) expect(disc.bottom).toBeLessThanOrEqual(time[0]?.top ?? 0);
+        for (const disc of steps) expect(disc.bottom).toBeLessThanOrEqual(time[0]?.top ?? 0);
       });
     });
 

@@ -1,7 +1,7 @@
 // The strip, as whole visits: for the verdict about an edit, and as the summary of a run.
 import type { Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { daily, expect, findingsInBothThemes, type Lab, test } from "./lab.ts";
+import { daily, expect, findingsInBothThemes, type Lab, long, test } from "./lab.ts";
 
 const SEARCH = { timeout: 90_000 };
 const strip = (page: Page) => page.locator('[data-dialog="strip"]');
@@ -41,7 +41,7 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     expect(await lab.inRole("leader")).toContain(leader);
   });
 
-test("a strip is saved with its rule, and is printed without the page around it", async ({ lab, page, browserName }) => {
+test("a strip is saved with its rule", async ({ lab, page }) => {
   test.slow();
   await openFigure8(lab);
   const { name, bytes } = await download(page, () => lab.command("strip-save").click());
@@ -49,9 +49,12 @@ test("a strip is saved with its rule, and is printed without the page around it"
   expect(bytes.toString()).toContain("copies &gt; nodes / 2");
   const [notice, key] = [(await page.locator("[data-notice]").boundingBox())!, (await page.locator(".strip-foot").boundingBox())!];
   expect(notice.y + notice.height, "the notice is above the key").toBeLessThan(key.y);
+});
 
-  // Firefox's driver cannot emulate print.
-  if (browserName === "firefox") return;
+// Firefox's driver cannot emulate print.
+test("a strip is printed without the page around it @chromium", long, async ({ lab, page }) => {
+  test.slow();
+  await openFigure8(lab);
   await page.emulateMedia({ media: "print" });
   await expect(panels(page).last()).toBeVisible();
   await expect(page.locator("#stage")).toBeHidden();

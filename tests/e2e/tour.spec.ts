@@ -353,6 +353,7 @@ test("a lesson file's `done` replaces its caption after the event that its stop 
 test("the explanation of a word does not cover the caption", async ({ lab, page }) => {
   await at(lab, "tour/write/promise");
   const words = page.locator(".course-caption dfn");
+  await expect(words.first()).toBeVisible();
   for (let word = 0; word < (await words.count()); word += 1) {
     await words.nth(word).focus();
     const { tooltipBottom, paragraphTop } = await words.nth(word).evaluate((word) => {
