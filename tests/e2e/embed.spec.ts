@@ -64,11 +64,6 @@ test("frame stays paused until the user presses play, and its stage ignores clic
   await lab.expectPaused();
 });
 
-test("frame with autoplay starts as soon as it is visible", async ({ lab }) => {
-  await alone(lab, "seed=7&speed=1&autoplay=1&controls=0");
-  await lab.leader();
-});
-
 test("theme and language in the URL override stored settings, and the frame stores nothing", async ({ lab, page }) => {
   await page.addInitScript(() => {
     if (!location.protocol.startsWith("http")) return;

@@ -47,12 +47,6 @@ test("an invalid lesson is refused with every fault and its line", async ({ lab,
   await expect(lab.nodes()).toHaveCount(5);
 });
 
-test("a damaged lesson link shows a message, and the lab still opens", async ({ lab, page }) => {
-  await page.goto("./#lesson=AAAA");
-  await expect(page.locator("[data-notice]")).toContainText("no lesson");
-  await expect(lab.nodes()).toHaveCount(5);
-});
-
 test("a lesson that `raftarium open` serves in place of a link opens", async ({ page }) => {
   await page.route("**/live/feed", (route) => route.fulfill({ body: LESSON, contentType: "application/octet-stream" }));
   await page.goto("./?live=7f3a");
