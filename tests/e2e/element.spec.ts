@@ -264,9 +264,11 @@ test("arrow keys lead to every node", async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await first.locator("[data-node=A]").focus();
-  await page.keyboard.press("ArrowRight");
-  await page.keyboard.press("Enter");
-  await expect(first.locator("[data-node=B]")).toHaveAttribute("data-state", "stopped");
+  for (const name of ["B", "C", "D", "E"]) {
+    await page.keyboard.press("ArrowRight");
+    await page.keyboard.press("Enter");
+    await expect(first.locator(`[data-node=${name}]`)).toHaveAttribute("data-state", "stopped");
+  }
 });
 
 for (const device of ["mouse", "keyboard"])

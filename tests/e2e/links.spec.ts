@@ -1,5 +1,5 @@
 // Sharing a run: it opens from an address or a file, and is saved as a link or a file.
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { download } from "./download.ts";
 import { loadAfresh, drop, expect, long, test, type Lab } from "./lab.ts";
 
@@ -281,33 +281,40 @@ test("the laws tab shows that all laws hold, with their sections of the paper", 
   await expect(page.locator('[data-law="Election Safety"]')).toContainText("§5.2");
 });
 
-/** Reads a link from `tests/links`, with the results that are expected of it. */
-async function storedLink(name: string): Promise<Record<string, string>> {
-  const text = await readFile(new URL(`../links/${name}.txt`, import.meta.url), "utf8");
-  return Object.fromEntries(text.trim().split("\n").map((line) => line.split(/: (.*)/).slice(0, 2)));
+const STORED = new URL("../links/", import.meta.url);
+/** Links whose runs differ in this version, as in tests/compatibility/links.rs. */
+const CHANGED_BY_FIXES = ["core-1-large.txt", "core-2-large.txt"];
+
+/** Opens a link from `tests/links`, and returns the results that are expected of it. */
+async function openStored(lab: Lab, file: string): Promise<Record<string, string>> {
+  const text = await readFile(new URL(file, STORED), "utf8");
+  const said = Object.fromEntries(text.trim().split("\n").map((line) => line.split(/: (.*)/).slice(0, 2)));
+  await loadAfresh(lab.page, `./#${said.link}`);
+  await expect(lab.nodes().first(), file).toBeVisible();
+  return said;
 }
 
-test("stored links open the state they were made from, and incompatible ones are reported", async ({ lab, page }) => {
-  const open = async (name: string) => {
-    const said = await storedLink(name);
-    await page.goto("about:blank");
-    await page.goto(`./#${said.link}`);
-    await expect(lab.nodes().first()).toBeVisible();
-    return said;
-  };
-  for (const name of ["core-1-members", "core-1-figure-8", "core-1-storm", "core-2-storm", "core-3-large"]) {
-    const { there } = await open(name);
-    await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
+test("every stored link opens the state it was made from, or says that this version differs", async ({ lab, page }) => {
+  test.setTimeout(240_000);
+  const files = (await readdir(STORED)).filter((file) => file.endsWith(".txt"));
+  expect(files).toEqual(expect.arrayContaining(CHANGED_BY_FIXES));
+  for (const file of files) {
+    const { there } = await openStored(lab, file);
+    if (CHANGED_BY_FIXES.includes(file)) {
+      await expect(notice(lab), file).toContainText("another version");
+      continue;
+    }
+    await expect(page.locator(".app"), file).toHaveAttribute("data-playing", "false");
     await page.locator("body").press("o");
-    await expect(page.locator("[data-fingerprint]"), name).toHaveText(there);
+    await expect(page.locator("[data-fingerprint]"), file).toHaveText(there);
   }
-  // This version plays the run differently, and says so.
-  await open("core-1-large");
-  await expect(notice(lab)).toContainText("another version");
-  await open("foreign/other-core");
+});
+
+test("a link of another core opens, and one in a newer format is reported", async ({ lab, page }) => {
+  await openStored(lab, "foreign/other-core.txt");
   await expect(page.locator("[data-seed]")).toHaveText("2a");
   await expect(notice(lab)).toHaveCount(0);
-  const { says } = await open("foreign/newer-format");
+  const { says } = await openStored(lab, "foreign/newer-format.txt");
   await expect(notice(lab).locator("p")).toContainText(says.slice(1));
   await lab.expectPlaying("the usual cluster runs");
 });
