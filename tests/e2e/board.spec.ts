@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign, SLACK } from "./boxes.ts";
 import { STEADY } from "./cluster.ts";
-import { daily, drop, expect, test, type Lab } from "./lab.ts";
+import { drop, expect, long, test, type Lab } from "./lab.ts";
 
 /** Opens three paused nodes, of which A leads, and sends commands to A. */
 async function send(lab: Lab, commands: string[]): Promise<void> {
@@ -62,7 +62,7 @@ test("an entry is dashed, then closed when committed, then filled when its node 
   await expect(state).toHaveText("x=5");
 });
 
-test("hovering over a node highlights its row, and hovering over a row highlights its node", async ({ lab, page }) => {
+test("hovering over a node highlights its row, and hovering over a row highlights its node", long, async ({ lab, page }) => {
   await send(lab, []);
   await lab.node("B").locator("[data-disc]").hover();
   await expect(page.locator("[data-log][data-lit]")).toHaveAttribute("data-log", "B");
@@ -72,7 +72,7 @@ test("hovering over a node highlights its row, and hovering over a row highlight
   await expect(page.locator('[data-log="B"] .row-light')).toHaveCSS("fill-opacity", "0");
 });
 
-test("a click on a cell shows its entry, and a click on a fold reveals earlier entries", async ({ lab, page }) => {
+test("a click on a cell shows its entry, and a click on a fold reveals earlier entries", long, async ({ lab, page }) => {
   await openExtremeRun(lab, 3, 30);
   await lab.entry("B", 31).click();
   await expect(page.locator('[data-entry="B-31"]')).toBeVisible();
@@ -85,7 +85,7 @@ test("a click on a cell shows its entry, and a click on a fold reveals earlier e
   for (const index of [last - 1, last]) await expect(lab.entry("B", index)).toContainText("k…=-922");
 });
 
-test("arrow keys, Home and End move along rows and columns, and leave the time as it is", async ({ lab, page }) => {
+test("arrow keys, Home and End move along rows and columns, and leave the time as it is", long, async ({ lab, page }) => {
   await send(lab, ["set x 1", "set x 2"]);
   await stepUntilStatus(lab, "C", 3, "known");
   const time = await lab.timeline().getAttribute("aria-valuenow");
@@ -104,7 +104,7 @@ test("arrow keys, Home and End move along rows and columns, and leave the time a
   await expect(page.locator('[data-entry="B-1"]')).toBeVisible();
 });
 
-test("a short command is shown in full next to its term on a phone", async ({ lab, page }) => {
+test("a short command is shown in full next to its term on a phone", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
   await send(lab, ["set x 5"]);
   await stepUntilStatus(lab, "C", 2, "known");
@@ -126,7 +126,7 @@ function textsOutsideCells(cells: SVGGElement[], slack: number): string[] {
 }
 
 for (const nodes of [3, 11])
-  test(`a long log, long commands and a high term fit into the board: ${nodes} nodes`, daily(nodes === 11), async ({ lab, page }) => {
+  test(`a long log, long commands and a high term fit into the board: ${nodes} nodes`, long, async ({ lab, page }) => {
     const entries = nodes === 3 ? 1_000 : 100;
     await openExtremeRun(lab, nodes, entries, nodes === 3 ? 10_000 : 1_000);
     await expect(lab.entry("A", entries + 1)).toContainText(nodes === 3 ? /t10\d{3}$/ : "t1001");
@@ -146,7 +146,7 @@ for (const nodes of [3, 11])
     }
   });
 
-test("the state column counts the keys that it has no room for", async ({ lab, page }) => {
+test("the state column counts the keys that it has no room for", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await send(lab, ["set a 1", "set b 2", "set c 3", "set temperature 21"]);
   await stepUntilStatus(lab, "B", 5, "known");
@@ -167,7 +167,7 @@ async function askAboutFigure7({ page }: Lab): Promise<void> {
 }
 
 for (const [width, height] of [[390, 844], [1366, 650]] as const)
-  test(`figure 7 is whole, with its labels and answers: ${width} pixels`, async ({ lab, page }) => {
+  test(`figure 7 is whole, with its labels and answers: ${width} pixels`, long, async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await askAboutFigure7(lab);
     for (const [row, terms] of FIGURE_7.entries()) await expect(page.locator(`[data-log="${"ABCDEFG"[row]}"] [data-index]`)).toHaveText([...terms]);
@@ -181,14 +181,14 @@ for (const [width, height] of [[390, 844], [1366, 650]] as const)
     }
   });
 
-test("Enter on an unsafe entry plays its loss, and the board marks its copies", async ({ lab, page }) => {
+test("Enter on an unsafe entry plays its loss, and the board marks its copies", long, async ({ lab, page }) => {
   await askAboutFigure7(lab);
   await lab.entry("D", 10).press("Enter");
   await expect(page.locator(".board [data-followed]")).toHaveCount(3);
   await expect(page.locator(".board .verdict").first()).toHaveText("entry 10 of term 6: 3 copies");
 });
 
-test("on a phone, no panel covers the board after a click on an unsafe entry", async ({ lab, page }) => {
+test("on a phone, no panel covers the board after a click on an unsafe entry", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await askAboutFigure7(lab);
   await lab.entry("D", 10).click();
@@ -197,7 +197,7 @@ test("on a phone, no panel covers the board after a click on an unsafe entry", a
   await lab.entry("G", 1).click({ trial: true });
 });
 
-test("the label of matchIndex keeps clear of its square", async ({ page }) => {
+test("the label of matchIndex keeps clear of its square", long, async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("./#tour/repair/match-index");
   const label = page.locator(".board .progress text", { hasText: "matchIndex 5" }).first();

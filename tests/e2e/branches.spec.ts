@@ -1,5 +1,5 @@
 // Branches, comparing two of them, and runs stored in the browser.
-import { loadAfresh, daily, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
 
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 const dialog = (lab: Lab, name: string) => lab.page.locator(`[data-dialog="${name}"]`);
@@ -24,7 +24,7 @@ async function grown(lab: Lab): Promise<void> {
   await expect(lanes(lab)).toHaveCount(1);
 }
 
-test("action in the past creates a branch, whose lane switches back to the original @chromium", async ({ lab, page }) => {
+test("action in the past creates a branch, whose lane switches back to the original @chromium", long, async ({ lab, page }) => {
   await grown(lab);
   await expect(notice(lab)).toContainText("You acted at an earlier moment");
   await expect(stopped(lab)).toHaveCount(1);
@@ -37,7 +37,7 @@ test("action in the past creates a branch, whose lane switches back to the origi
   expect(await findings(lab)).toEqual([]);
 });
 
-test("event feed shows the history of a branch after switching back to it", async ({ lab, page }) => {
+test("event feed shows the history of a branch after switching back to it", long, async ({ lab, page }) => {
   await grown(lab);
   await lab.command("tab-feed").click();
   const events = page.locator("li[data-event]");
@@ -69,7 +69,7 @@ test("branches can be renamed, deleted and restored, and show how they differ", 
 });
 
 for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
-  test(`two branches can be compared side by side on one clock, at ${size.width}`, daily(size.width === 390), async ({ lab, page }) => {
+  test(`two branches can be compared side by side on one clock, at ${size.width}`, long, async ({ lab, page }) => {
     await page.setViewportSize(size);
     await grown(lab);
     await give(lab, "Compare", "compare");

@@ -1,6 +1,6 @@
 // Causes: the space-time diagram, its links to the other views, and the answers to "why?".
 import { readFile } from "node:fs/promises";
-import { drop, expect, findings, long, test, type Lab } from "./lab.ts";
+import { drop, expect, findings, long, longAlone, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const diagram = (lab: Lab) => lab.page.locator("[data-spacetime]");
@@ -19,7 +19,7 @@ async function committed(lab: Lab): Promise<string> {
   return leader;
 }
 
-test("space-time diagram shows messages, events and the leader, and returns to the present", { tag: "@alone" }, async ({ lab, page }) => {
+test("space-time diagram shows messages, events and the leader, and returns to the present", longAlone, async ({ lab, page }) => {
   const leader = await committed(lab);
   await lab.panel("spacetime");
   await expect(diagram(lab)).toBeVisible();
@@ -128,7 +128,7 @@ test("client's answer is explained from the list of requests and from its log en
   await expect(why(lab)).toContainText("The client gets an answer: x = 5");
 });
 
-test("broken law is explained from its flag and from the list, even when it is in the future", async ({ lab, page }) => {
+test("broken law is explained from its flag and from the list, even when it is in the future", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const content = await readFile(new URL("broken.json", import.meta.url), "utf8");
   await drop(lab, [{ name: "broken.json", content }]);

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Locator } from "@playwright/test";
-import { daily, dragSlider, expect, test, type Lab } from "./lab.ts";
+import { dragSlider, expect, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const FILES = new URL("../../crates/raft-lessons/challenges/", import.meta.url);
@@ -66,7 +66,7 @@ async function follow(lab: Lab, sentence: string): Promise<void> {
 }
 
 for (const name of NAMES)
-  test(`a slow player wins by following the hints: ${name} @chromium`, daily(name === "never-done"), async ({ lab, page }) => {
+  test(`a slow player wins by following the hints: ${name} @chromium`, long, async ({ lab, page }) => {
     test.slow();
     await page.goto(`./#challenge/${name}`);
     await expect(lab.command("course-hint")).toBeVisible();

@@ -1,10 +1,10 @@
 // The list of challenges, their controls and panel, and why a move is unavailable.
 // Solving and judging are tested in controls.spec.ts and challenge-hints.spec.ts.
 import { deflateRawSync } from "node:zlib";
-import { expect, findings, test } from "./lab.ts";
+import { expect, findings, long, test } from "./lab.ts";
 import { settle } from "./waits.ts";
 
-test("solved challenge says what it teaches, and shows its moves in the list, which Back returns to", async ({ lab, page }) => {
+test("solved challenge says what it teaches, and shows its moves in the list, which Back returns to", long, async ({ lab, page }) => {
   await page.goto("./#challenges");
   await page.locator('[data-begin="elect-c"]').click();
   await expect(page.locator('[data-dialog="challenges"]')).toHaveCount(0);
@@ -22,7 +22,7 @@ test("solved challenge says what it teaches, and shows its moves in the list, wh
   await expect(page.locator("[data-best]")).toHaveCount(1);
 });
 
-test("a forbidden action is grey, not struck, and gives the reason", async ({ lab, page }) => {
+test("a forbidden action is grey, not struck, and gives the reason", long, async ({ lab, page }) => {
   await page.goto("./#challenge/two-leaders");
   await lab.inspect("A");
   await expect(lab.command("stop")).toHaveAttribute("aria-disabled", "true");
@@ -31,7 +31,7 @@ test("a forbidden action is grey, not struck, and gives the reason", async ({ la
   expect(await findings(lab)).toEqual([]);
 });
 
-test("time waits for moves, Space runs it, and Undo reopens a lost challenge", async ({ lab, page }) => {
+test("time waits for moves, Space runs it, and Undo reopens a lost challenge", long, async ({ lab, page }) => {
   const news = page.locator("[data-standing]");
   await page.goto("./#challenge/silence");
   await expect(news).toContainText("Time is paused");
@@ -53,7 +53,7 @@ test("time waits for moves, Space runs it, and Undo reopens a lost challenge", a
   await expect(lab.command("course-undo")).toBeDisabled();
 });
 
-test("Show me names the moves, and records no result", async ({ lab, page }) => {
+test("Show me names the moves, and records no result", long, async ({ lab, page }) => {
   await page.goto("./#challenge/elect-c");
   for (const name of ["course-hint", "course-hint", "course-show"]) await lab.command(name).click();
   await expect(page.locator(".course")).toHaveAttribute("data-verdict", "shown");
@@ -64,7 +64,7 @@ test("Show me names the moves, and records no result", async ({ lab, page }) => 
 });
 
 for (const [width, height] of [[390, 844], [1366, 650]] as const)
-  test(`each new hint is in sight, and its panel covers no node: ${width}x${height}`, async ({ lab, page }) => {
+  test(`each new hint is in sight, and its panel covers no node: ${width}x${height}`, long, async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await page.goto("./?lang=de#challenge/figure-8");
     do {

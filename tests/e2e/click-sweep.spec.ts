@@ -50,7 +50,7 @@ async function faults(expected: string): Promise<string> {
 for (const [number, { width, height, nodes, touch }] of CASES.entries())
   test.describe(() => {
     test.use({ viewport: { width, height }, hasTouch: touch });
-    test(`${touch ? "taps" : "clicks"} change what is under the pointer: ${width}x${height}, ${nodes} nodes @chromium`, daily(number < 2), async ({ lab, page }) => {
+    test(`${touch ? "taps" : "clicks"} change what is under the pointer: ${width}x${height}, ${nodes} nodes @chromium`, daily(number === 0), async ({ lab, page }) => {
       test.setTimeout(240_000);
       const random = seeded(number);
       // Time runs, slowly enough that the leader's first messages stay on the links.

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { Cluster, STEADY, STEADY_AT } from "./cluster.ts";
 import { download } from "./download.ts";
-import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, tap, test, tripleClick } from "./lab.ts";
+import { daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, long, tap, test, tripleClick } from "./lab.ts";
 import { COMMANDS, KeyboardUser, MouseUser, shortcut, type User } from "./user.ts";
 import { settle } from "./waits.ts";
 
@@ -1249,11 +1249,11 @@ const ELSEWHERE: Record<string, string> = {
   "field:file": "links.spec.ts",
 };
 
-/** These areas run only with `--all`. Their controls mostly change what is shown, and other specs press them daily. */
-const LONG = ["broken laws", "panels", "branches", "sharing", "page", "tour", "challenges", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
-/** The keyboard operates all areas with `--all`, and daily these three, which have each kind of control. */
-const DAILY_WITH_KEYBOARD = ["links, messages and the client", "inspector of a link", "time"];
-const isDaily = (area: string, device: string) => (device === "mouse" ? !LONG.includes(area) : DAILY_WITH_KEYBOARD.includes(area));
+/** These areas run only with `--all`. Other specs press their main controls daily. */
+const LONG = ["broken laws", "sharing", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
+/** The keyboard operates all areas with `--all`, and daily this one, which has the stage, a dialog, a field and a select. */
+const DAILY_WITH_KEYBOARD = "links, messages and the client";
+const isDaily = (area: string, device: string) => (device === "mouse" ? !LONG.includes(area) : area === DAILY_WITH_KEYBOARD);
 
 const namesOf = (checks: Checks) => Object.keys(checks).flatMap((names) => names.split(" "));
 const KNOWN = [...Object.values({ ...AREAS, ...OTHER_PAGES }).flatMap(namesOf), ...Object.keys(ELSEWHERE)];
@@ -1350,7 +1350,7 @@ test("slider follows the mouse while the run plays, and takes effect once", asyn
   expect((await cluster.recording()).actions).toMatchObject([{ action: { link: { latency: 300_000 } } }, { action: { link: { latency: 300_000 } } }]);
 });
 
-test("slider shows the value in effect after the cluster has adjusted it", async ({ lab, page }) => {
+test("slider shows the value in effect after the cluster has adjusted it", long, async ({ lab, page }) => {
   await openSteady(lab);
   await keys(page, "o");
   const slider = lab.command("timeout-max");
@@ -1394,7 +1394,7 @@ test("run that ends at the last representable instant can be shown", async ({ la
 
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true });
-  test("a tap ends the writing that the address asks for", async ({ lab, page }) => {
+  test("a tap ends the writing that the address asks for", long, async ({ lab, page }) => {
     await page.goto("./?writing=1&speed=1/10");
     await expect(page.locator('[data-log="A"] [data-index="3"]')).toBeAttached({ timeout: 20_000 });
     await expect(lab.command("keep-writing")).toBeChecked();
@@ -1403,7 +1403,7 @@ test.describe("on a phone", () => {
     expect((await new Cluster(lab).recording()).actions).toHaveLength(2);
   });
 
-  test("slider dragged with a finger makes messages slower @chromium", async ({ lab, page }) => {
+  test("slider dragged with a finger makes messages slower @chromium", long, async ({ lab, page }) => {
     await openSteady(lab);
     await keys(page, "o");
     const slider = lab.command("latency");

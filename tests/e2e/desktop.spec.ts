@@ -25,7 +25,7 @@ async function german(lab: Lab): Promise<void> {
 const whole = (lab: Lab, selector: string) =>
   lab.page.locator(selector).first().evaluate((one) => one.scrollWidth <= one.clientWidth && one.checkVisibility());
 
-test("switching a rule replays the run to the same moment, and switching back restores it", async ({ lab, page }) => {
+test("switching a rule replays the run to the same moment, and switching back restores it", long, async ({ lab, page }) => {
   await held(lab);
   await page.locator("body").press("o");
   await lab.command("preset-wan").click();
@@ -79,7 +79,7 @@ test("request to a stopped node shows that the node is stopped and when the clie
   await expect(page.locator(".why-number").first()).toContainText(`${leader} is stopped; the client retries at`);
 });
 
-test("explanation opens at its rule, scrolls to a step, and closing returns to the story", async ({ lab, page }) => {
+test("explanation opens at its rule, scrolls to a step, and closing returns to the story", long, async ({ lab, page }) => {
   const leader = await held(lab);
   await lab.submit("set x 5", leader);
   await lab.stepUntil('[data-client][data-state="done"]');
@@ -100,7 +100,7 @@ test("explanation opens at its rule, scrolls to a step, and closing returns to t
   await expect(lab.command("tab-feed")).toHaveAttribute("aria-pressed", "true");
 });
 
-test("notice after copying a link names the branches that it does not include", async ({ lab, page }) => {
+test("notice after copying a link names the branches that it does not include", long, async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: { writeText: async () => {} } }));
   await held(lab);
   await page.locator("body").press("ArrowLeft");
@@ -120,7 +120,7 @@ test("notice after saving a file disappears", long, async ({ lab }) => {
   await expect(notice(lab)).toHaveCount(0, { timeout: 12_000 });
 });
 
-test("glossary highlights and focuses the word that the URL names", async ({ lab, page }) => {
+test("glossary highlights and focuses the word that the URL names", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a" });
   // "majority" links to its chapter, "cluster" is plain text.
   for (const word of ["majority", "cluster"]) {
@@ -137,7 +137,7 @@ test("glossary highlights and focuses the word that the URL names", async ({ lab
   await page.screenshot({ path: "results/screens/desk-glossary.png" });
 });
 
-test("dialog opened by a URL stays open when another dialog closes at the same moment", async ({ lab, page }) => {
+test("dialog opened by a URL stays open when another dialog closes at the same moment", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a" });
   await page.evaluate(() => void (location.hash = "glossary/majority"));
   await expect(page.locator('[data-dialog="glossary"]')).toBeVisible();
@@ -153,7 +153,7 @@ test("dialog opened by a URL stays open when another dialog closes at the same m
   await expect(page.locator('[data-dialog="glossary"]')).toBeVisible();
 });
 
-test("Escape closes a dialog that was requested but is not rendered yet", async ({ lab, page }) => {
+test("Escape closes a dialog that was requested but is not rendered yet", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a" });
   // Both happen in one task, so nothing is rendered in between.
   await lab.command("menu").evaluate((button) => {
@@ -164,7 +164,7 @@ test("Escape closes a dialog that was requested but is not rendered yet", async 
   await expect(page.locator("dialog")).toHaveCount(0);
 });
 
-test("German header does not overlap, and the tab of a link shows its full name", async ({ lab, page }) => {
+test("German header does not overlap, and the tab of a link shows its full name", long, async ({ lab, page }) => {
   await german(lab);
   await lab.clickLink("A-C", "right");
   await expect(lab.link("A-C")).toHaveAttribute("data-selected", "true");

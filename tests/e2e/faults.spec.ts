@@ -73,7 +73,7 @@ test("selected message shows its content, its causes and what its delivery would
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
 });
 
-test("message preview matches what happens on delivery", async ({ lab, page }) => {
+test("message preview matches what happens on delivery", long, async ({ lab, page }) => {
   await holdAppend(lab);
   await selectAppend(lab);
   await expect(card(lab).locator("[data-says]")).toContainText("set x 5");
@@ -103,7 +103,7 @@ test("messages can be delayed, duplicated and dropped with the mouse", long, asy
   ]);
 });
 
-test("messages can be selected, delayed, duplicated, delivered and dropped with the keyboard", async ({ lab, page }) => {
+test("messages can be selected, delayed, duplicated, delivered and dropped with the keyboard", long, async ({ lab, page }) => {
   await holdAppend(lab);
   await page.locator("body").press("j");
   await expect(card(lab)).toBeVisible();
@@ -154,7 +154,7 @@ test.describe("by touch", () => {
 
 const turn = (lab: Lab, name: string, value: number) => dragSlider(lab.command(name), value);
 
-test("link settings and cuts can apply to one or both directions", async ({ lab, page }) => {
+test("link settings and cuts can apply to one or both directions", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.pauseAfter(400);
@@ -191,7 +191,7 @@ test("disk, clock and election timeout of a node can be set in its inspector", l
   expect(await actionKinds(lab)).toEqual(["set_disk", "stall_disk", "unstall_disk", "set_clock", "jump_clock", "set_timing"]);
 });
 
-test("every slider in the settings has a name for screen readers", async ({ lab, page }) => {
+test("every slider in the settings has a name for screen readers", long, async ({ lab, page }) => {
   await lab.open();
   await page.keyboard.press("o");
   const settings = page.locator('[data-settings]');

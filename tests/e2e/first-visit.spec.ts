@@ -1,5 +1,5 @@
 // The first minute: what a newcomer sees, the script of the opening, and its invitations.
-import { loadAfresh, daily, editStorage, expect, findings, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, editStorage, expect, findings, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const BELOW_HEADER = ".main, .transport";
@@ -48,7 +48,7 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
     expect(await findings(lab)).toEqual([]);
   });
 
-test("the page shows every fault to a visitor who only watches, and ends with a way on", async ({ lab, page }) => {
+test("the page shows every fault to a visitor who only watches, and ends with a way on", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
   await expect(page.locator('[data-command="speed"] :checked')).toHaveText("reading pace");
@@ -61,7 +61,7 @@ test("the page shows every fault to a visitor who only watches, and ends with a 
   await expect(page.locator(".course")).toHaveAttribute("data-tour", "repair");
 });
 
-test("the right arrow goes through the opening sentence by sentence", async ({ lab, page }) => {
+test("the right arrow goes through the opening sentence by sentence", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
   await lab.pause();
@@ -94,7 +94,7 @@ test("dots and Back go to other sentences, and one quick Next too many does noth
   await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
 });
 
-test("the lab at rest has few controls in sight", async ({ lab, page }) => {
+test("the lab at rest has few controls in sight", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await expect(page.locator("[data-caption]").getByText("Why?")).toBeVisible();
@@ -103,7 +103,7 @@ test("the lab at rest has few controls in sight", async ({ lab, page }) => {
   expect(all.length, all.join(", ")).toBeLessThanOrEqual(9 + 16);
 });
 
-test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {
+test("all controls appear on request and stay, but not after the first action", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   await page.locator('[data-place="lab"]').press("Enter");
@@ -123,7 +123,7 @@ test("all controls appear on request and stay, but not after the first action", 
   await expect(app(lab)).not.toHaveAttribute("data-newcomer");
 });
 
-test("a visitor who only watched sees the opening again", async ({ lab, page }) => {
+test("a visitor who only watched sees the opening again", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
   // The next visit keeps the speed.
@@ -135,7 +135,7 @@ test("a visitor who only watched sees the opening again", async ({ lab, page }) 
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
 });
 
-test("the page writes x=5 whatever a newcomer has done, but not if the address names a run", async ({ lab, page }) => {
+test("the page writes x=5 whatever a newcomer has done, but not if the address names a run", long, async ({ lab, page }) => {
   await page.goto("./?seed=26f&speed=1");
   await lab.leader();
   await lab.pauseAfter(400);
@@ -158,7 +158,7 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await expect(page.locator("[data-submission]")).toHaveCount(0);
 });
 
-test("the command field shows a long command, takes x=5, and leaves the status uncovered", async ({ lab, page }) => {
+test("the command field shows a long command, takes x=5, and leaves the status uncovered", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();

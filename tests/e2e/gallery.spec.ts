@@ -20,7 +20,7 @@ async function read(lab: Lab): Promise<void> {
   await expect(card(lab)).toBeVisible();
 }
 
-test("header, menu and address open the gallery, and a card opens its run", async ({ lab, page }) => {
+test("header, menu and address open the gallery, and a card opens its run", long, async ({ lab, page }) => {
   await at(lab, "gallery");
   await expect(list(lab).locator("[data-card]").first()).toBeVisible();
   const names = await list(lab).locator("[data-card]").evaluateAll((cards) => cards.map((card) => card.getAttribute("data-card")));
@@ -44,7 +44,7 @@ test("header, menu and address open the gallery, and a card opens its run", asyn
   await expect(list(lab)).toBeVisible();
 });
 
-test("each card asks a question, and its picture does not answer it", async ({ lab, page }) => {
+test("each card asks a question, and its picture does not answer it", long, async ({ lab, page }) => {
   await at(lab, "gallery");
   const drawn = page.locator('[data-card] [data-picture]:not([data-picture="none"])');
   const before = await page.locator('[data-card="retry-twice"]').boundingBox();
@@ -58,7 +58,7 @@ test("each card asks a question, and its picture does not answer it", async ({ l
   await expect(page.locator('[data-card="half-is-enough"] .sketch-crown')).toHaveCount(1);
 });
 
-test("the gallery fills the window below the header, takes the focus and returns it", async ({ lab, page }) => {
+test("the gallery fills the window below the header, takes the focus and returns it", long, async ({ lab, page }) => {
   await lab.open();
   const button = page.locator('[data-place="gallery"]');
   await button.press("Enter");
@@ -80,7 +80,7 @@ test("the gallery fills the window below the header, takes the focus and returns
   await expect.poll(() => page.url()).not.toContain("#");
 });
 
-test("Back goes from a card's run to the gallery, and from there to the unchanged lab", async ({ lab, page }) => {
+test("Back goes from a card's run to the gallery, and from there to the unchanged lab", long, async ({ lab, page }) => {
   await page.goto("about:blank");
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
@@ -139,7 +139,7 @@ test("a card keeps its step in the address", async ({ lab, page }) => {
   await expect(card(lab)).toHaveCount(0);
 });
 
-test("the line above a card covers nothing, and names the card's invariant once it is broken", async ({ lab, page }) => {
+test("the line above a card covers nothing, and names the card's invariant once it is broken", long, async ({ lab, page }) => {
   await at(lab, "gallery/forgotten-vote");
   const line = page.locator(".rule-off");
   await expect(line).toContainText("This rule is off");
@@ -167,14 +167,14 @@ test("the line above a card covers nothing, and names the card's invariant once 
   await expect(line).toHaveText("Invariant broken: Election Safety", { timeout: 30_000 });
 });
 
-test("a card compares its run with correct Raft", async ({ lab, page }) => {
+test("a card compares its run with correct Raft", long, async ({ lab, page }) => {
   await at(lab, "gallery/figure-8");
   await compare(lab);
   await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(3);
   await expect(page.locator(".difference dd").first()).toBeVisible();
 });
 
-test("a card's run stays in the lab after the card is closed", async ({ lab, page }) => {
+test("a card's run stays in the lab after the card is closed", long, async ({ lab, page }) => {
   await at(lab, "gallery/double-vote");
   await lab.command("open-in-lab").click();
   await expect(panel(lab)).toHaveCount(0);

@@ -1,5 +1,5 @@
 // The two gestures: one click stops a node, one click cuts a link.
-import { expect, findings, tap, long, test, type Lab } from "./lab.ts";
+import { expect, findings, long, tap, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const APPEND = ".message.append[data-message]:not(.reply):not(.lost)";
@@ -18,7 +18,7 @@ async function clickMiddle(lab: Lab, ...nodes: string[]): Promise<void> {
   await lab.page.mouse.click(x, y);
 }
 
-test("one click stops a node and the next starts it, while the story stays", async ({ lab, page }) => {
+test("one click stops a node and the next starts it, while the story stays", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   const leader = await lab.leader();
   await lab.pause();
@@ -34,7 +34,7 @@ test("one click stops a node and the next starts it, while the story stays", asy
   await expect(lab.node(leader), "going back undoes the restart").toHaveAttribute("data-state", "stopped");
 });
 
-test("a click that closes the menu of a node does nothing else", async ({ lab, page }) => {
+test("a click that closes the menu of a node does nothing else", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/1000" });
   await lab.node("B").locator("[data-disc]").hover();
   await page.locator('[data-node-menu="B"]').click();
@@ -90,7 +90,7 @@ test("a click on a message selects it while time is paused, and cuts its link wh
   await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(1);
 });
 
-test("a heartbeat does not catch a click on its link while time is paused", async ({ lab, page }) => {
+test("a heartbeat does not catch a click on its link while time is paused", long, async ({ lab, page }) => {
   await page.goto("./#challenge/two-leaders");
   await expect(page.locator("[data-standing]")).toContainText("Time is paused");
   const heartbeat = page.locator('[data-message][aria-label^="heartbeat"]').first();
@@ -121,7 +121,7 @@ test.describe("on a phone", () => {
     await expect(page.locator(".app")).toHaveAttribute("data-newcomer", "true");
   });
 
-  test("a long press opens the menu of a node and does not stop it @chromium", async ({ lab, page }) => {
+  test("a long press opens the menu of a node and does not stop it @chromium", long, async ({ lab, page }) => {
     await lab.open({ seed: "2a" });
     const session = await page.context().newCDPSession(page);
     await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [await middle(lab, "B")] });

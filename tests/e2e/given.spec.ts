@@ -1,5 +1,5 @@
 // A teacher types a table of logs, asks about it, and watches the proofs.
-import { expect, findings, type Lab, test } from "./lab.ts";
+import { expect, findings, type Lab, long, test } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const FIGURE_7 = `L: 1 1 1 4 4 5 5 6 6 6 stopped
@@ -51,7 +51,7 @@ test("figure 7 is typed in on a first visit, answered and proved", async ({ lab,
   await expect(lab.command("back-to-table")).toBeFocused();
 });
 
-test("a bad table keeps its text, and leaves the board alone", async ({ lab, page }) => {
+test("a bad table keeps its text, and leaves the board alone", long, async ({ lab, page }) => {
   await page.goto("./#logs/1,1/1,x");
   await expect(status(lab)).toContainText("Line 2: “x” is no term");
   await expect(field(lab)).toHaveValue("1,1\n1,x");
@@ -78,7 +78,7 @@ test("the logs of the lab are edited, and run from there in the lab", async ({ l
   await expect(field(lab)).toHaveValue(text);
 });
 
-test("on a phone the editor leaves the board in sight, and makes way for a proof", async ({ lab, page }) => {
+test("on a phone the editor leaves the board in sight, and makes way for a proof", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("./#logs");
   await lab.command("who-can-win").click();
@@ -88,7 +88,7 @@ test("on a phone the editor leaves the board in sight, and makes way for a proof
   await expect(field(lab)).toHaveValue(FIGURE_7);
 });
 
-test("undo brings back the table that an example has replaced", async ({ lab, page }) => {
+test("undo brings back the table that an example has replaced", long, async ({ lab, page }) => {
   await page.goto("./#logs/1");
   await field(lab).fill("1 2\n1");
   await page.getByRole("link", { name: "Figure 7" }).click();
@@ -104,7 +104,7 @@ test("undo brings back the table that an example has replaced", async ({ lab, pa
   await expect(field(lab)).toHaveValue("1 23\n1");
 });
 
-test("Why? pauses a proof, and leaves the logs in sight in a low window", async ({ lab, page }) => {
+test("Why? pauses a proof, and leaves the logs in sight in a low window", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("./#logs");
   await lab.command("who-can-win").click();
@@ -117,7 +117,7 @@ test("Why? pauses a proof, and leaves the logs in sight in a low window", async 
   await expect(page.locator("[data-feed]")).toBeVisible();
 });
 
-test("a pasted row of indexes is no node, and the answers use the labels", async ({ lab, page }) => {
+test("a pasted row of indexes is no node, and the answers use the labels", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("./#logs");
   await field(lab).fill("10 11 12 13\nS1: 3\nS2: 3 3 4\nS3 (failed): 3 3 5");

@@ -1,7 +1,7 @@
 // Where one chapter of the tour leads to the next.
-import { expect, test } from "./lab.ts";
+import { expect, long, test } from "./lab.ts";
 
-test("a chapter opens with its title and a new cluster, is announced once, and Back leads to the one before", async ({ lab, page }) => {
+test("a chapter opens with its title and a new cluster, is announced once, and Back leads to the one before", long, async ({ lab, page }) => {
   await page.goto("./#tour/write");
   await expect(page.locator(".course-title")).toHaveText("3. Committing a write A new cluster");
   const spoken = page.locator('[aria-live="polite"]').filter({ hasText: /./ });

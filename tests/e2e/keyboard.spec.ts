@@ -1,7 +1,7 @@
 // Accessibility of the crash page, and use of the page by keyboard alone. screens.spec.ts and places.spec.ts run axe on all other states.
-import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, long, test } from "./lab.ts";
 
-test("the crash page passes axe", async ({ lab, page }) => {
+test("the crash page passes axe", long, async ({ lab, page }) => {
   await lab.open();
   await page.evaluate(() =>
     dispatchEvent(new CustomEvent("raftarium:crash", { detail: { title: "Raftarium has crashed", text: "A test." } })),
@@ -10,7 +10,7 @@ test("the crash page passes axe", async ({ lab, page }) => {
   expect(await findingsInBothThemes(lab)).toEqual([]);
 });
 
-test("a node can be stopped by keyboard alone", async ({ lab, page }) => {
+test("a node can be stopped by keyboard alone", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await lab.node("C").focus();
@@ -18,7 +18,7 @@ test("a node can be stopped by keyboard alone", async ({ lab, page }) => {
   await expect(lab.node("C")).toHaveAttribute("data-state", "stopped");
 });
 
-test("the focus stays on the page when its control goes away, and Tab continues from there", async ({ lab, page }) => {
+test("the focus stays on the page when its control goes away, and Tab continues from there", long, async ({ lab, page }) => {
   await page.goto("./#challenges");
   await page.locator('[data-begin="elect-c"]').press("Enter");
   await expect(page.locator("#stage")).toBeFocused();
@@ -29,7 +29,7 @@ test("the focus stays on the page when its control goes away, and Tab continues 
   await expect(lab.command("course-run")).toBeFocused();
 });
 
-test("the focus stays on the page when a phone's sheet closes for a proof", async ({ lab, page }) => {
+test("the focus stays on the page when a phone's sheet closes for a proof", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("./#logs/1,2/1/1");
   await lab.command("who-can-win").press("Enter");
@@ -37,7 +37,7 @@ test("the focus stays on the page when a phone's sheet closes for a proof", asyn
   await expect(page.locator("#stage")).toBeFocused();
 });
 
-test("the names of entries, nodes and messages contain what they show", async ({ lab, page }) => {
+test("the names of entries, nodes and messages contain what they show", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a" });
   await lab.pause();
   for (const shown of [".ballot text", "[data-log] [data-index]", '.message[data-cargo="uncommitted"]']) {

@@ -1,5 +1,5 @@
 // What a newcomer does first, tested on the published page.
-import { daily, expect, long, longAlone, test } from "./lab.ts";
+import { expect, long, longAlone, test } from "./lab.ts";
 
 test("a leader is elected within 15 seconds of opening the page", longAlone, async ({ lab }) => {
   await lab.open();
@@ -107,7 +107,7 @@ test("Home and End move the timeline to its start and its end", long, async ({ l
   await expect.poll(value).toBeGreaterThanOrEqual(end);
 });
 
-test("space pauses and plays, but types a space in a focused field", async ({ lab, page }) => {
+test("space pauses and plays, but types a space in a focused field", long, async ({ lab, page }) => {
   await lab.open();
   await page.locator("body").press("Space");
   await lab.expectPaused();
@@ -121,7 +121,7 @@ test("space pauses and plays, but types a space in a focused field", async ({ la
 });
 
 for (const nodes of [1, 3, 11]) {
-  test(`a cluster of size ${nodes} opens and elects a leader`, daily(nodes === 1), async ({ lab, page }) => {
+  test(`a cluster of size ${nodes} opens and elects a leader`, long, async ({ lab, page }) => {
     await lab.open({ nodes, speed: "1" });
     await expect(lab.nodes()).toHaveCount(nodes);
     await expect(page.locator("[data-link]")).toHaveCount((nodes * (nodes - 1)) / 2);
@@ -129,7 +129,7 @@ for (const nodes of [1, 3, 11]) {
   });
 }
 
-test("an address with invalid settings still opens a cluster", async ({ lab, page }) => {
+test("an address with invalid settings still opens a cluster", long, async ({ lab, page }) => {
   await page.goto("./?seed=nonsense&nodes=99&speed=fast");
   await expect(lab.nodes().first()).toBeVisible();
   await expect(page.locator("[data-crash]")).toBeHidden();

@@ -14,9 +14,7 @@ for (let number = 0; number < CASES; number++) {
   // Narrow windows have more layouts, so they come more often.
   const [width, height] = (KNOWN[number] ?? [320 * 8 ** random(), 360 * 4 ** random()]).map(Math.round) as [number, number];
   const [nodes, language] = [[0, 1, 3, 4, 5].includes(number) ? 5 : Math.floor(random(3, 12)), number % 2 === 0 ? "de" : "en"];
-  // A phone both ways, a large screen, and a size that a seed chose.
-  const isDaily = [0, 1, 4, KNOWN.length + 2].includes(number);
-  test(`layout ${number}: ${width}x${height}, ${nodes} nodes, ${language} @chromium`, daily(isDaily), async ({ lab, page }) => {
+  test(`layout ${number}: ${width}x${height}, ${nodes} nodes, ${language} @chromium`, daily(number === 0), async ({ lab, page }) => {
     test.setTimeout(180_000);
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ reducedMotion: "reduce" });

@@ -1,10 +1,10 @@
 // The legend: it opens next to the stage wherever symbols appear, and draws them as they look there.
-import { loadAfresh, daily, expect, findings, test, type Lab } from "./lab.ts";
+import { loadAfresh, expect, findings, long, test, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 const legend = (lab: Lab) => lab.page.locator("[data-legend]");
 
-test("the legend draws symbols as the network and the board do, and adds no tab stops", async ({ lab, page }) => {
+test("the legend draws symbols as the network and the board do, and adds no tab stops", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await lab.command("legend").click();
@@ -26,7 +26,7 @@ test("the legend draws symbols as the network and the board do, and adds no tab 
 });
 
 for (const [size, viewport] of Object.entries(SIZES))
-  test(`one click opens the legend next to the stage in lab, tour and challenge: ${size}`, daily(size === "phone"), async ({ lab, page }) => {
+  test(`one click opens the legend next to the stage in lab, tour and challenge: ${size}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     for (const there of ["?seed=2a", "#tour/leader/waiting", "#challenge/figure-8"]) {
       await loadAfresh(page, `./${there}`);
@@ -40,7 +40,7 @@ for (const [size, viewport] of Object.entries(SIZES))
     }
   });
 
-test("the details of a node replace the legend", async ({ lab, page }) => {
+test("the details of a node replace the legend", long, async ({ lab, page }) => {
   await page.goto("./?seed=2a");
   await expect(lab.nodes().first()).toBeVisible();
   await expect(legend(lab)).toHaveCount(0);

@@ -1,7 +1,7 @@
 // Membership, leadership transfer, snapshots, reads and log entries, used as a person would.
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign } from "./boxes.ts";
-import { daily, dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
+import { dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
@@ -47,7 +47,7 @@ async function addNode(lab: Lab): Promise<void> {
   await more(lab, "add-spare-node");
 }
 
-test("membership commands are disabled and say why while there is no leader", async ({ lab, page }) => {
+test("membership commands are disabled and say why while there is no leader", long, async ({ lab, page }) => {
   await lab.open({ speed: "1/1000" });
   await lab.pause();
   await lab.inspect("A");
@@ -55,7 +55,7 @@ test("membership commands are disabled and say why while there is no leader", as
   await expect(page.locator("[data-reason]")).toContainText("There is no leader");
 });
 
-test("changing several members at once shows the old and the new voters as two quorums", async ({ lab, page }) => {
+test("changing several members at once shows the old and the new voters as two quorums", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const leader = await lab.leader();
   await addNode(lab);
@@ -134,7 +134,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   });
 }
 
-test("a compacted log is shown as one block, and a node that lacks entries gets the snapshot", async ({ lab, page }) => {
+test("a compacted log is shown as one block, and a node that lacks entries gets the snapshot", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const leader = await lab.leader();
   // Across the ring, so that the snapshot has room between the two nodes.
@@ -207,7 +207,7 @@ async function hides(lab: Lab, node: string): Promise<string[]> {
 }
 
 for (const nodes of [3, 5, 7])
-  test(`the action card of a node covers no node: ${nodes} nodes`, daily(nodes === 5), async ({ lab, page }) => {
+  test(`the action card of a node covers no node: ${nodes} nodes`, long, async ({ lab, page }) => {
     await lab.open({ seed: "2a", nodes, speed: "1" });
     await lab.leader();
     await lab.pauseAfter(400);
@@ -228,7 +228,7 @@ for (const nodes of [3, 5, 7])
     await expect(card, "a click on the background closes the card").toHaveCount(0);
   });
 
-test("the keyboard moves the focus between a node and its actions", async ({ lab, page }) => {
+test("the keyboard moves the focus between a node and its actions", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.pause();
@@ -275,7 +275,7 @@ test("a hint says what a click on a link does", long, async ({ lab, page }) => {
   await expect(hint).toHaveCount(0);
 });
 
-test("the hint about the two gestures stays until both have been used, and then teaches the drag", async ({ lab, page }) => {
+test("the hint about the two gestures stays until both have been used, and then teaches the drag", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/1000" });
   const hint = page.locator("[data-first-click]");
   for (const state of ["stopped", "running"]) {
@@ -299,7 +299,7 @@ test("the hint about the two gestures stays until both have been used, and then 
   await expect(next).toHaveCount(0);
 });
 
-test("a partition is chosen by selecting nodes while the simulation is paused", async ({ lab, page }) => {
+test("a partition is chosen by selecting nodes while the simulation is paused", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   const leader = await lab.leader();
   const choice = page.locator('[data-dialog="partition"]');
@@ -342,7 +342,7 @@ test("an empty command field sends its example, and a command can go to a chosen
   await expect(form.locator('[data-field="node"]')).toHaveValue(other);
 });
 
-test("the page says why a read was allowed: at the leader, at a follower, and by lease", async ({ lab, page }) => {
+test("the page says why a read was allowed: at the leader, at a follower, and by lease", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await lab.submit("set x 7");

@@ -1,11 +1,11 @@
 // Keyboard access to the menu and the command palette.
-import { expect, test, travel, type Lab } from "./lab.ts";
+import { expect, long, test, travel, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const focused = (lab: Lab) =>
   lab.page.evaluate(() => document.activeElement?.getAttribute("data-item") ?? document.activeElement?.getAttribute("data-command") ?? document.activeElement?.getAttribute("data-node") ?? document.activeElement?.tagName);
 
-test("menu is short, can list every command, supports arrow keys and letters, and restores focus", async ({ lab, page }) => {
+test("menu is short, can list every command, supports arrow keys and letters, and restores focus", long, async ({ lab, page }) => {
   await lab.open();
   await lab.pause();
   const more = lab.command("menu");
@@ -48,7 +48,7 @@ test("menu is short, can list every command, supports arrow keys and letters, an
   await expect.poll(() => focused(lab)).toBe("BODY");
 });
 
-test("palette opens the glossary at a word, and finds the clip as the Share dialog says", async ({ lab, page }) => {
+test("palette opens the glossary at a word, and finds the clip as the Share dialog says", long, async ({ lab, page }) => {
   await lab.open();
   const field = page.locator('[data-field="palette"]');
   for (const [lang, typed, word, save] of [
@@ -67,7 +67,7 @@ test("palette opens the glossary at a word, and finds the clip as the Share dial
   }
 });
 
-test("palette finds commands and nodes by keyword", async ({ lab, page }) => {
+test("palette finds commands and nodes by keyword", long, async ({ lab, page }) => {
   await lab.open();
   await lab.pause();
   /** Opens the palette, and looks at it before typing, as a person does. */
@@ -94,7 +94,7 @@ test("palette finds commands and nodes by keyword", async ({ lab, page }) => {
   await expect(page.locator('[data-dialog="palette"]')).toHaveCount(0);
 });
 
-test("palette opens a chapter, a card and a challenge on a first visit, and Back returns", async ({ lab, page }) => {
+test("palette opens a chapter, a card and a challenge on a first visit, and Back returns", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
   for (const [hit, section] of ["tour", "gallery", "challenge"].entries()) {

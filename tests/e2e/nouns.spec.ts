@@ -1,5 +1,5 @@
 // The nouns of a caption look like their objects, and point at them.
-import { expect, test } from "./lab.ts";
+import { expect, long, test } from "./lab.ts";
 
 test("a caption's node and command have the colours of their objects, mark them, and are copied as plain text", async ({ lab, page }) => {
   await page.goto("./");
@@ -24,7 +24,7 @@ test("a caption's node and command have the colours of their objects, mark them,
   await expect.poll(pointed).toEqual([]);
 });
 
-test("a noun of the tour follows its node while the sentence stands", async ({ lab, page }) => {
+test("a noun of the tour follows its node while the sentence stands", long, async ({ lab, page }) => {
   await page.goto("./#tour/elections/again");
   const nouns = page.locator(".course-caption .noun-node");
   await expect(nouns).toHaveText(["C", "A", "C", "B", "B"]);
@@ -33,7 +33,7 @@ test("a noun of the tour follows its node while the sentence stands", async ({ l
   await expect(lab.node("B")).toHaveAttribute("data-role", "leader");
 });
 
-test("a command that is sent again does not look like its older entry, and a long one finds its cell", async ({ lab, page }) => {
+test("a command that is sent again does not look like its older entry, and a long one finds its cell", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/20" });
   await lab.leader();
   const noun = page.locator(".caption-says .noun-command");
@@ -47,7 +47,7 @@ test("a command that is sent again does not look like its older entry, and a lon
   }
 });
 
-test("a new noun has its colour before the browser can draw it, also on a slow machine", async ({ lab, page }) => {
+test("a new noun has its colour before the browser can draw it, also on a slow machine", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/20" });
   await lab.leader();
   await page.evaluate(() => {

@@ -1,5 +1,5 @@
 // The opening off the invited path: as a place to come back to, at the reader's pace, and with any first click.
-import { expect, loadAfresh, test, travel, type Lab } from "./lab.ts";
+import { expect, loadAfresh, long, test, travel, type Lab } from "./lab.ts";
 
 const caption = (lab: Lab) => lab.page.locator("[data-caption]");
 const opening = (lab: Lab) => lab.page.locator(".app[data-newcomer]");
@@ -38,7 +38,7 @@ test("the opening goes on after the tour, the lab, another tab and a reload", as
   await isBack("a reload");
 });
 
-test("the logo leads to the opening from a run of one's own, which is kept", async ({ lab, page }) => {
+test("the logo leads to the opening from a run of one's own, which is kept", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", nodes: 3, speed: "1" });
   await lab.leader();
   await lab.node("C").click();
@@ -53,7 +53,7 @@ test("the logo leads to the opening from a run of one's own, which is kept", asy
   await expect(lab.nodes()).toHaveCount(5);
 });
 
-test("after Next, a sentence waits for its reader, until they act", async ({ lab }) => {
+test("after Next, a sentence waits for its reader, until they act", long, async ({ lab }) => {
   await arrive(lab);
   await lab.command("next-sentence").click();
   await lab.expectPaused();
@@ -63,7 +63,7 @@ test("after Next, a sentence waits for its reader, until they act", async ({ lab
   await lab.expectPlaying();
 });
 
-test("a cut between followers says why nothing changes, and offers the leader's links", async ({ lab, page }) => {
+test("a cut between followers says why nothing changes, and offers the leader's links", long, async ({ lab, page }) => {
   await arrive(lab);
   await lab.skipToInvitation();
   await lab.clickLink("B-E");
@@ -75,7 +75,7 @@ test("a cut between followers says why nothing changes, and offers the leader's 
   await expect(page.locator("[data-offered]")).toHaveCount(0);
 });
 
-test("a repair shows nextIndex, and lets the older entries recede", async ({ lab, page }) => {
+test("a repair shows nextIndex, and lets the older entries recede", long, async ({ lab, page }) => {
   await lab.open();
   await expect(caption(lab)).toContainText("keeps writing", { timeout: 60_000 });
   await expect(page.locator(".progress, [data-recedes]")).toHaveCount(0);

@@ -1,7 +1,7 @@
 // Tight places on a phone, reached as a person would reach them: nothing overlaps, and everything fits.
 import { compare } from "./cards.ts";
 import { type Page } from "@playwright/test";
-import { daily, drop, expect, test, type Lab } from "./lab.ts";
+import { drop, expect, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 /** The visible area of an element. For text, only the letters count. */
@@ -80,9 +80,8 @@ for (const [width, height] of [
     test.describe(`${width}x${height}, ${language}`, () => {
       test.use({ viewport: { width, height }, hasTouch: true, isMobile: true, reducedMotion: "reduce", locale: language });
       const on = `${width}x${height}, ${language} @chromium`;
-      const options = daily(width === 390 && language === "de");
 
-      test(`every choice at the end of the opening has room for its name: ${on}`, options, async ({ lab, page }) => {
+      test(`every choice at the end of the opening has room for its name: ${on}`, long, async ({ lab, page }) => {
         await page.goto("./");
         await expect(lab.nodes().first()).toBeVisible();
         await lab.faster(5);
@@ -98,7 +97,7 @@ for (const [width, height] of [
         expect(wide).toEqual([]);
       });
 
-      test(`a notice covers no node, label, caption or button: ${on}`, options, async ({ lab, page }) => {
+      test(`a notice covers no node, label, caption or button: ${on}`, long, async ({ lab, page }) => {
         await branched(lab, language, 1);
         await expect(page.locator("[data-notice]")).toBeVisible();
         expect(await overlaps(page, "[data-notice]", ".caption-says")).toEqual([]);
@@ -112,7 +111,7 @@ for (const [width, height] of [
         expect(await overlaps(page, "[data-notice]", ".handy-row button, .handy .submit :is(button, input, select)")).toEqual([]);
       });
 
-      test(`branch names overlap no control and no other name: ${on}`, options, async ({ lab, page }) => {
+      test(`branch names overlap no control and no other name: ${on}`, long, async ({ lab, page }) => {
         await branched(lab, language, 3);
         await lab.command("dismiss").click();
         const written = ".lane-name, .lane-sign, .lanes-more";
@@ -120,7 +119,7 @@ for (const [width, height] of [
         expect(await overlaps(page, ".lane-name", written)).toEqual([]);
       });
 
-      test(`term names, timeline handle and challenge texts overlap nothing: ${on}`, options, async ({ lab, page }) => {
+      test(`term names, timeline handle and challenge texts overlap nothing: ${on}`, long, async ({ lab, page }) => {
         await page.goto(`./?lang=${language}#challenge/figure-8`);
         await expect(lab.nodes()).toHaveCount(5);
         while ((await page.locator('[data-command="course-hint"]').count()) > 0) {
@@ -140,7 +139,7 @@ for (const [width, height] of [
         for (const what of ["[data-disc]", ".label text"]) expect(await overlaps(page, ".course-caption, .course-news, .task-steps", what)).toEqual([]);
       });
 
-      test(`the comparison of two branches covers neither stage: ${on}`, options, async ({ lab, page }) => {
+      test(`the comparison of two branches covers neither stage: ${on}`, long, async ({ lab, page }) => {
         await branched(lab, language, 1);
         await lab.choose("compare");
         await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(5);
@@ -153,7 +152,7 @@ for (const [width, height] of [
 
       // A window that is too low for two stages scrolls.
       if (height < 800) return;
-      test(`controls stay visible in a comparison with correct Raft: ${on}`, options, async ({ lab, page }) => {
+      test(`controls stay visible in a comparison with correct Raft: ${on}`, long, async ({ lab, page }) => {
         await page.goto(`./?lang=${language}#gallery/figure-8`);
         await compare(lab);
         await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(3);
@@ -173,7 +172,7 @@ for (const [width, height] of [
       });
     });
 
-test("held sideways, a phone shows the stage, the sentence and the main button together", async ({ lab, page }) => {
+test("held sideways, a phone shows the stage, the sentence and the main button together", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 844, height: 390 });
   const [withoutLogs, withLogs] = ["#tour/agree/one", "#tour/write/replicate"];
   for (const [address, button] of [["", "play"], [withoutLogs, "course-continue"], [withLogs, "course-continue"], ["#challenge/two-leaders", "play"], ["?seed=2a", "play"]]) {

@@ -1,6 +1,6 @@
 // The tab Rules, as whole visits: from a rule's values to the run in which an edit of it fails.
 import type { Page } from "@playwright/test";
-import { daily, expect, findingsInBothThemes, type Lab, loadAfresh, test, tripleClick } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, loadAfresh, long, test, tripleClick } from "./lab.ts";
 
 const rule = (page: Page, name: string) => page.locator(`[data-rule="${name}"]`);
 const verdict = (page: Page) => page.locator("[data-verdict]");
@@ -17,7 +17,7 @@ async function type(lab: Lab, name: string, text: string): Promise<void> {
 }
 
 for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 }])
-  test(`from the bare address, the longest log loses a write at ${viewport.width} px`, daily(viewport.width > 400), async ({ lab, page }) => {
+  test(`from the bare address, the longest log loses a write at ${viewport.width} px`, long, async ({ lab, page }) => {
     test.slow();
     const look = async (step: string) => expect(await findingsInBothThemes(lab, (theme) => `rules-${viewport.width}-${step}-${theme}`)).toEqual([]);
     await page.setViewportSize(viewport);
@@ -61,7 +61,7 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     await expect(page.locator("[data-rewritten], [data-edited]")).toHaveCount(0);
   });
 
-test("the rule behind the caption or a clicked sentence opens with its values", async ({ lab, page }) => {
+test("the rule behind the caption or a clicked sentence opens with its values", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1/1000" });
   await lab.pause();
   await lab.panel("rules");
@@ -99,7 +99,7 @@ test("a bad rule gets one sentence, keeps its text, and leaves the cluster alone
   await expect(page.locator(".clauses")).toContainText("votes > nodes / 2");
 });
 
-test("a search shows its progress and can be cancelled, and a safe rule is not called correct", async ({ lab, page }) => {
+test("a search shows its progress and can be cancelled, and a safe rule is not called correct", long, async ({ lab, page }) => {
   test.slow();
   await lab.open({ seed: "2a" });
   await lab.pause();

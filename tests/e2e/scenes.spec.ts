@@ -33,7 +33,7 @@ const DRAMAS: Record<string, (lab: Lab) => Promise<void>> = {
 };
 
 for (const [name, drama] of Object.entries(DRAMAS))
-  test(`scene ${name} reaches its main event, and its link restores it`, name === "two-leaders" ? {} : long, async ({ lab, page }) => {
+  test(`scene ${name} reaches its main event, and its link restores it`, long, async ({ lab, page }) => {
     await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();
@@ -51,7 +51,7 @@ for (const [name, drama] of Object.entries(DRAMAS))
     expect((await saved(lab)).fingerprint).toBe(fingerprint);
   });
 
-test("one click returns to the run before the scenes, unchanged, after several scenes", async ({ lab, page }) => {
+test("one click returns to the run before the scenes, unchanged, after several scenes", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.pause();
@@ -66,7 +66,7 @@ test("one click returns to the run before the scenes, unchanged, after several s
   await expect(page.locator("[data-lane]")).toHaveCount(0);
 });
 
-test("on a phone, one button leads to the scenes, and the hint is below the stage", async ({ lab, page }) => {
+test("on a phone, one button leads to the scenes, and the hint is below the stage", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await lab.open({ seed: "2a", speed: "1" });
   await expect(page.locator("[data-scenes] button:visible")).toHaveText(["Stop the leader", "Split the network", "More"]);
@@ -80,7 +80,7 @@ test("on a phone, one button leads to the scenes, and the hint is below the stag
   expect(hint!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
 });
 
-test("a scene says that it has five nodes, clips no button, and keeps its hint in the lab", async ({ lab, page }) => {
+test("a scene says that it has five nodes, clips no button, and keeps its hint in the lab", long, async ({ lab, page }) => {
   await lab.open({ nodes: 7, speed: "1" });
   await lab.command("minority-leader").click();
   await expect(notice(lab)).toContainText("This scene uses 5 nodes.");

@@ -1,6 +1,6 @@
 // A newcomer accepts every invitation, with the pointer alone. At each sentence, the picture must agree with it.
 // results/screens gets a picture of each sentence.
-import { daily, expect, test } from "./lab.ts";
+import { expect, long, test } from "./lab.ts";
 import { crowding } from "./layout-faults.ts";
 
 const CASES = [
@@ -57,7 +57,7 @@ function contradictions(): string[] {
 }
 
 for (const [number, { width, height, language }] of CASES.entries())
-  test(`the invitations tell whole stories: ${width}x${height}, ${language} @chromium`, daily(number === 0), async ({ lab, page }) => {
+  test(`the invitations tell whole stories: ${width}x${height}, ${language} @chromium`, long, async ({ lab, page }) => {
     test.setTimeout(300_000);
     await page.setViewportSize({ width, height });
     // The nodes are at their places at once, so that a picture shows no move half done.
@@ -91,7 +91,7 @@ for (const [number, { width, height, language }] of CASES.entries())
     if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*second client sends x=3.*x=8 is committed.*two leaders.*nobody was promised.*You stopped the leader/);
   });
 
-test("a leader that will not go is told, and one button cures it", async ({ lab, page }) => {
+test("a leader that will not go is told, and one button cures it", long, async ({ lab, page }) => {
   await lab.open();
   await lab.stepUntil('[data-log="A"] [data-index="3"][data-status="known"]');
   await lab.faster(2);
@@ -106,7 +106,7 @@ test("a leader that will not go is told, and one button cures it", async ({ lab,
   for (const rule of ["pre-vote", "check-quorum"]) await expect(lab.command(rule)).toBeChecked();
 });
 
-test("a removed node is labelled so, and can be taken off the stage", async ({ lab, page }) => {
+test("a removed node is labelled so, and can be taken off the stage", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   const node = (await lab.leader()) === "B" ? "C" : "B";
   await expect(lab.committed(node)).toHaveCount(1);

@@ -31,7 +31,7 @@ test("stepping by event and by message works in both directions", long, async ({
   expect(await lab.clock()).toBe(times[1]);
 });
 
-test("jump commands go to the previous and the next election, commit and action", async ({ lab, page }) => {
+test("jump commands go to the previous and the next election, commit and action", long, async ({ lab, page }) => {
   await eventful(lab);
   for (const name of ["election", "commit", "action"]) {
     await page.locator("body").press("End");

@@ -2,7 +2,7 @@
 import { type Locator, type Page } from "@playwright/test";
 import { boxes, collisions } from "./boxes.ts";
 import { CHAPTERS } from "./chapters.ts";
-import { loadAfresh, daily, drop, editStorage, expect, findings, long, tap, test, type Lab } from "./lab.ts";
+import { loadAfresh, drop, editStorage, expect, findings, long, tap, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const PHONE = { width: 390, height: 844 };
@@ -17,7 +17,7 @@ async function at(lab: Lab, hash: string): Promise<void> {
   await expect(lab.nodes().first()).toBeVisible();
 }
 
-test("the first visit offers the tour beside a running cluster, until the visitor asks for all controls", async ({ lab, page }) => {
+test("the first visit offers the tour beside a running cluster, until the visitor asks for all controls", long, async ({ lab, page }) => {
   await page.goto("./");
   await expect(page.locator(".opening-foot")).toBeVisible();
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "true");
@@ -31,7 +31,7 @@ test("the first visit offers the tour beside a running cluster, until the visito
   await expect(page.locator(".opening-foot")).toHaveCount(0);
 });
 
-test("on a phone, the menu leads a newcomer to the lab", async ({ lab, page }) => {
+test("on a phone, the menu leads a newcomer to the lab", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("./");
   await expect(page.locator(".opening-foot")).toBeVisible();
@@ -41,7 +41,7 @@ test("on a phone, the menu leads a newcomer to the lab", async ({ lab, page }) =
   await expect(lab.command("sheet-feed")).toBeVisible();
 });
 
-test("first-time visitors see a message within four seconds @realtime", async ({ page }) => {
+test("first-time visitors see a message within four seconds @realtime", long, async ({ page }) => {
   // The simulated clock decides, so that a busy machine does not. It runs at a fiftieth of real time.
   await page.addInitScript(() => {
     let start = Number.NaN;
@@ -79,7 +79,7 @@ test("buttons and keys move through a chapter, and a stop waits for its event", 
   await expect.poll(() => page.url()).toContain("#tour/leader/candidate");
 });
 
-test("a question is asked before the outcome is shown, and the answer is marked after it", async ({ lab, page }) => {
+test("a question is asked before the outcome is shown, and the answer is marked after it", long, async ({ lab, page }) => {
   await at(lab, "tour/leader/candidate");
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
   // The stage must not give the answer away.
@@ -95,7 +95,7 @@ test("a question is asked before the outcome is shown, and the answer is marked 
   expect(await findings(lab)).toEqual([]);
 });
 
-test("the tour begins with one disc, and each sign appears in the step that names it", async ({ lab, page }) => {
+test("the tour begins with one disc, and each sign appears in the step that names it", long, async ({ lab, page }) => {
   const signs = { client: ".client-body", ring: ".timer", crown: ".crown", term: ".label :text('term')", board: ".row-disc", "no-op": ".board :text('start')", index: ".board .index" };
   const shown = async () => {
     const counts = await Promise.all(Object.values(signs).map((selector) => page.locator(`.stage-svg ${selector}`).filter({ visible: true }).count()));
@@ -135,7 +135,7 @@ test("an address and saved progress of an earlier release open the step's succes
   await expect.poll(async () => (await where(lab)).slice(0, 2)).toEqual(["elections", "again"]);
 });
 
-test("returning to the tour lists all chapters and offers to continue at the last stop", async ({ lab, page }) => {
+test("returning to the tour lists all chapters and offers to continue at the last stop", long, async ({ lab, page }) => {
   await page.goto("./");
   await page.locator('[data-place="tour"]').click();
   await expect(course(lab)).toHaveAttribute("data-stop", "one");
@@ -163,7 +163,7 @@ async function nodePositions(page: Page): Promise<number[]> {
 }
 
 for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2], ["wall", { width: 1920, height: 1080 }, 2], ["phone", PHONE, 4]] as const) {
-  test(`every sentence of the tour fits on ${lines} lines: ${name}`, daily(name !== "wall"), async ({ lab, page }) => {
+  test(`every sentence of the tour fits on ${lines} lines: ${name}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await at(lab, "tour/write/promise");
     const sentences = CHAPTERS.flatMap((chapter) => chapter.sentences);
@@ -179,7 +179,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     expect(long).toEqual([]);
   });
 
-  test(`the nodes and the middle button stay in place from stop to stop: ${name}`, daily(name === "phone"), async ({ lab, page }) => {
+  test(`the nodes and the middle button stay in place from stop to stop: ${name}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ reducedMotion: "reduce" });
     await at(lab, "tour/elections/first");
@@ -203,7 +203,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await expect(page.locator('[data-form="submit"]:visible')).toHaveCount(0);
   });
 
-  test(`two majorities are drawn as loops that share a node: ${name}`, daily(name === "phone"), async ({ lab, page }) => {
+  test(`two majorities are drawn as loops that share a node: ${name}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await at(lab, "tour/safety/winner");
     await expect(page.locator(".loop")).toHaveCount(2);
@@ -232,7 +232,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
   });
 }
 
-test("the tour resumes after a finished exercise, and the lab can take over its cluster", async ({ lab, page }) => {
+test("the tour resumes after a finished exercise, and the lab can take over its cluster", long, async ({ lab, page }) => {
   await at(lab, "tour/elections/stop-leader");
   await expect(course(lab)).toHaveAttribute("data-progress", "tries");
   expect(await findings(lab)).toEqual([]);
@@ -276,7 +276,7 @@ async function zoomIn(lab: Lab): Promise<void> {
   await expect(course(lab)).toHaveAttribute("data-stop", "cut-off");
 }
 
-test("a stop zooms in on its subject and dims the rest, and clicks still hit the right node", async ({ lab, page }) => {
+test("a stop zooms in on its subject and dims the rest, and clicks still hit the right node", long, async ({ lab, page }) => {
   await zoomIn(lab);
   const network = page.locator(".stage-svg > svg").first();
   const alone = page.locator("[data-node]:not([data-far])");
@@ -305,7 +305,7 @@ test("a stop zooms in on its subject and dims the rest, and clicks still hit the
 
 test.describe("with reduced motion", () => {
   test.use({ reducedMotion: "reduce" });
-  test("the camera changes its view without animation @chromium", async ({ lab, page }) => {
+  test("the camera changes its view without animation @chromium", long, async ({ lab, page }) => {
     await zoomIn(lab);
     await expect(page.locator(".stage-svg[data-near]")).toHaveCount(1);
     const near = await page.locator(".stage-svg > svg").first().getAttribute("viewBox");
@@ -333,7 +333,7 @@ test.describe("with reduced motion", () => {
 
 test.describe("with forced colours", () => {
   test.use({ forcedColors: "active" });
-  test("links are not dimmed @chromium", async ({ lab, page }) => {
+  test("links are not dimmed @chromium", long, async ({ lab, page }) => {
     await zoomIn(lab);
     const far = page.locator(".link[data-far] .line").first();
     await expect(far).toBeAttached();
@@ -350,7 +350,7 @@ test("a lesson file's `done` replaces its caption after the event that its stop 
   await expect(page.locator(".course-caption")).toHaveText("After.");
 });
 
-test("the explanation of a word does not cover the caption", async ({ lab, page }) => {
+test("the explanation of a word does not cover the caption", long, async ({ lab, page }) => {
   await at(lab, "tour/write/promise");
   const words = page.locator(".course-caption dfn");
   await expect(words.first()).toBeVisible();
@@ -404,7 +404,7 @@ test("the chapter on partial networks can be completed", long, async ({ lab, pag
   await expect(page.locator("[data-notice]")).toHaveCount(0);
 });
 
-test("the chapter on repair leads to figure 7, which returns to its logs and ends in the editor", async ({ lab, page }) => {
+test("the chapter on repair leads to figure 7, which returns to its logs and ends in the editor", long, async ({ lab, page }) => {
   await at(lab, "tour/repair/match-index");
   await page.locator('.course [data-chapter="figure-7"]').press("Enter");
   await expect(course(lab)).toHaveAttribute("data-tour", "figure-7");
@@ -425,7 +425,7 @@ test("the chapter on repair leads to figure 7, which returns to its logs and end
   await expect(course(lab)).toHaveAttribute("data-stop", "safe");
 });
 
-test("the core tour ends with a recap that leads to the extras, Break Raft, the challenges and the lab", async ({ lab, page }) => {
+test("the core tour ends with a recap that leads to the extras, Break Raft, the challenges and the lab", long, async ({ lab, page }) => {
   await at(lab, "tour/figure-8/safe");
   await lab.command("course-continue").click();
   await expect(page.locator('[data-dialog="recap"] [data-next]')).toHaveText([/^Extras/, /^Break Raft/, /^Challenges/, /^Lab/]);
@@ -433,7 +433,7 @@ test("the core tour ends with a recap that leads to the extras, Break Raft, the 
   await expect(page.locator('.course, [data-dialog="recap"]')).toHaveCount(0);
 });
 
-test("the board gives no verdict while a question is open, and the next step frames its entries", async ({ lab, page }) => {
+test("the board gives no verdict while a question is open, and the next step frames its entries", long, async ({ lab, page }) => {
   await at(lab, "tour/repair/question");
   await expect(page.locator(".course-ask")).toBeVisible();
   await expect(page.locator(".message .after").filter({ hasText: "after entry 4, term 2" })).toBeVisible();
@@ -445,7 +445,7 @@ test("the board gives no verdict while a question is open, and the next step fra
   await expect(page.locator(".board .entry-frame")).toHaveCount(2);
 });
 
-test("a challenge refuses actions that it does not allow, and names the allowed ones", async ({ lab, page }) => {
+test("a challenge refuses actions that it does not allow, and names the allowed ones", long, async ({ lab, page }) => {
   const notice = page.locator("[data-notice]");
   await at(lab, "challenge/two-leaders");
   await expect(page.locator("[data-standing]")).toContainText("press Run");
@@ -480,7 +480,7 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   await expect(page.locator("[data-standing]")).toContainText("Time is running");
 });
 
-test("a challenge that allows no cuts refuses to cut a link or draw a wall", async ({ lab, page }) => {
+test("a challenge that allows no cuts refuses to cut a link or draw a wall", long, async ({ lab, page }) => {
   const notice = page.locator("[data-notice]");
   await at(lab, "challenge/slow-disk");
   await page.locator('[data-link="A-B"]').press("Enter");
@@ -496,7 +496,7 @@ test("a challenge that allows no cuts refuses to cut a link or draw a wall", asy
   await expect(page.locator('[data-link]:not([data-cut="none"])')).toHaveCount(0);
 });
 
-test("a word opens its glossary entry, and the entry opens the stop that introduces it", async ({ lab, page }) => {
+test("a word opens its glossary entry, and the entry opens the stop that introduces it", long, async ({ lab, page }) => {
   const glossary = page.locator('[data-dialog="glossary"]');
   await at(lab, "glossary/split%20vote");
   await expect(glossary.locator('[data-word="split vote"] button')).toBeFocused();
@@ -516,7 +516,7 @@ test("a word opens its glossary entry, and the entry opens the stop that introdu
   await expect(glossary).toHaveCount(1);
 });
 
-test("the glossary answers common questions of learners, each at an address", async ({ lab, page }) => {
+test("the glossary answers common questions of learners, each at an address", long, async ({ lab, page }) => {
   for (const [word, answer] of Object.entries({
     lastlogindex: "prevLogIndex is in AppendEntries",
     majority: "A stopped node still counts",
@@ -561,7 +561,7 @@ async function wallBetween(page: Page, above: string, below: string): Promise<vo
 
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true });
-  test("the log board is below the nodes, and no panel is next to or over the stage", async ({ lab, page }) => {
+  test("the log board is below the nodes, and no panel is next to or over the stage", long, async ({ lab, page }) => {
     await at(lab, "tour/partition/minority");
     await expect(page.locator("[data-log]:visible")).toHaveCount(5);
     const board = await page.locator(".board").boundingBox();
@@ -570,7 +570,7 @@ test.describe("on a phone", () => {
     expect(await findings(lab)).toEqual([]);
   });
 
-  test("a swipe on the caption changes the stop, and one on the stage of an exercise draws a wall @chromium", async ({ lab, page }) => {
+  test("a swipe on the caption changes the stop, and one on the stage of an exercise draws a wall @chromium", long, async ({ lab, page }) => {
     await at(lab, "tour/partition/two");
     await expect(course(lab)).toHaveAttribute("data-progress", "done");
     const stop = (name: string) => expect(course(lab)).toHaveAttribute("data-stop", name);
@@ -610,7 +610,7 @@ test.describe("on a phone", () => {
   });
 });
 
-test("the feedback on an answer does not push the caption onto a node", async ({ lab, page }) => {
+test("the feedback on an answer does not push the caption onto a node", long, async ({ lab, page }) => {
   test.setTimeout(180_000);
   for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["figure-8/overwritten", "de"], ["repair/question", "de"], ["write/commit", "de"]] as const) {
     await loadAfresh(page, `./?lang=${language}#tour/${stop}`);
