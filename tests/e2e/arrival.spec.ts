@@ -1,13 +1,13 @@
 // What a visitor gets on arrival, whatever the storage holds and whichever tab the address names.
-import { expect, loadAfresh, remember, test } from "./lab.ts";
+import { daily, expect, loadAfresh, long, remember, test } from "./lab.ts";
 
-test("first visit has the opening when other pages of the origin have used the storage", async ({ page }) => {
+test("first visit has the opening when other pages of the origin have used the storage", long, async ({ page }) => {
   for (const key of ["theme", "raftarium-notes", "blog.raftarium.seen"]) await remember(page, key, "1");
   await page.goto("./");
   await expect(page.locator(".app")).toHaveAttribute("data-newcomer", "true");
 });
 
-test("visit has the opening, and can leave it, when storage is denied", async ({ page }) => {
+test("visit has the opening, and can leave it, when storage is denied", long, async ({ page }) => {
   await page.addInitScript(() => {
     const deny = () => {
       throw new DOMException("denied", "SecurityError");
@@ -21,7 +21,7 @@ test("visit has the opening, and can leave it, when storage is denied", async ({
   await expect(page.locator(".app")).not.toHaveAttribute("data-newcomer");
 });
 
-test("visitor gets the full page when one key among others is ours", async ({ lab, page }) => {
+test("visitor gets the full page when one key among others is ours", long, async ({ lab, page }) => {
   for (const key of ["a", "raftarium.letters", "z"]) await remember(page, key, "on");
   await page.goto("./");
   await expect(lab.nodes()).toHaveCount(5);
@@ -29,7 +29,7 @@ test("visitor gets the full page when one key among others is ours", async ({ la
 });
 
 for (const language of ["en", "de"])
-  test(`name of every tab is an address (${language})`, async ({ page }) => {
+  test(`name of every tab is an address (${language})`, daily(language === "de"), async ({ page }) => {
     await page.goto(`./?lang=${language}&seed=7`);
     const tabs = page.locator("header [data-place]");
     await expect(tabs).toHaveCount(5);

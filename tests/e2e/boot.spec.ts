@@ -20,13 +20,13 @@ test("the page starts under a sub-path", long, async ({ page }) => {
   expect(new URL(page.url()).pathname).not.toBe("/");
 });
 
-test("WebAssembly file has the MIME type that streaming compilation needs", async ({ page }) => {
+test("WebAssembly file has the MIME type that streaming compilation needs", long, async ({ page }) => {
   const wasm = page.waitForResponse(/_bg\.wasm$/);
   await page.goto("./");
   expect((await wasm).headers()["content-type"]).toBe("application/wasm");
 });
 
-test("page has a link preview image that it never loads itself", async ({ page }) => {
+test("page has a link preview image that it never loads itself", long, async ({ page }) => {
   const asked: string[] = [];
   page.on("request", (request) => asked.push(request.url()));
   await page.goto("./");
@@ -117,7 +117,7 @@ for (const origin of ["secure", "insecure"])
   });
 
 for (const [name, glob] of parts) {
-  test(`missing ${name} shows an error with a reload button`, name === "program" ? {} : long, async ({ page, complaints }) => {
+  test(`missing ${name} shows an error with a reload button`, long, async ({ page, complaints }) => {
     complaints.expected = true;
     await page.route(glob, (route) => route.fulfill({ status: 404, body: "gone" }));
     await page.goto("./");
@@ -126,7 +126,7 @@ for (const [name, glob] of parts) {
   });
 }
 
-test("first crash report stays visible when another one follows", async ({ page }) => {
+test("first crash report stays visible when another one follows", long, async ({ page }) => {
   await page.goto("./");
   await expect(page.locator("#app > *").first()).toBeVisible();
   await page.evaluate(() => {
@@ -152,7 +152,7 @@ test("recording can be saved from the error page after a panic", async ({ lab, p
   expect(Number.parseInt(recording.seed, 16)).toBe(0x2a);
 });
 
-test("page opened as a file explains why it cannot start", async ({ page, complaints, browserName }) => {
+test("page opened as a file explains why it cannot start", long, async ({ page, complaints, browserName }) => {
   complaints.expected = true;
   await page.goto(new URL("index.html", process.env.RAFTARIUM_FOLDER).href);
   // Firefox does not run the scripts of a page opened as a file, so the static text stays. Some test machines have settings
@@ -162,7 +162,7 @@ test("page opened as a file explains why it cannot start", async ({ page, compla
   else await expect(page.locator("[data-crash-text]")).toContainText("was opened as a file");
 });
 
-test("page explains that it needs JavaScript when scripts are disabled", { tag: "@chromium" }, async ({ browser, baseURL }) => {
+test("page explains that it needs JavaScript when scripts are disabled", { tag: ["@chromium", ...long.tag] }, async ({ browser, baseURL }) => {
   const context = await browser.newContext({ javaScriptEnabled: false });
   const page = await context.newPage();
   await page.goto(baseURL ?? "");
@@ -176,7 +176,7 @@ test("package-lock.json contains no registry URLs", async () => {
   expect(lock).not.toMatch(/"resolved"/);
 });
 
-test("page works when scripts added by proxies or extensions fail to load", async ({ lab, page, complaints }) => {
+test("page works when scripts added by proxies or extensions fail to load", long, async ({ lab, page, complaints }) => {
   complaints.expected = true;
   // Cloudflare adds both to the pages it proxies. The content security policy blocks the first.
   const foreign = ["https://static.invalid/beacon.min.js", "./cdn-cgi/scripts/email-decode.min.js"];
@@ -191,7 +191,7 @@ test("page works when scripts added by proxies or extensions fail to load", asyn
   await expect(page.locator("[data-crash]")).toBeHidden();
 });
 
-test("only a WebAssembly trap in the page's own program stops the page", async ({ lab, page, complaints }) => {
+test("only a WebAssembly trap in the page's own program stops the page", long, async ({ lab, page, complaints }) => {
   complaints.expected = true;
   await lab.open();
   const trap = (script: string) =>
@@ -224,7 +224,7 @@ const older: [string, () => void][] = [
   ],
 ];
 for (const [what, age] of older)
-  test(`browser that ${what} is reported as too old`, async ({ page, complaints }) => {
+  test(`browser that ${what} is reported as too old`, long, async ({ page, complaints }) => {
     complaints.expected = true;
     await page.addInitScript(age);
     for (const [language, sentence] of [
@@ -238,14 +238,14 @@ for (const [what, age] of older)
     }
   });
 
-test("page reports that WebAssembly is disabled", async ({ page, complaints }) => {
+test("page reports that WebAssembly is disabled", long, async ({ page, complaints }) => {
   complaints.expected = true;
   await page.addInitScript(() => Reflect.deleteProperty(globalThis, "WebAssembly"));
   await page.goto("./?lang=en");
   await expect(page.locator("[data-crash-text]")).toContainText("WebAssembly is switched off in this browser");
 });
 
-test("browser that cannot compile the program is reported as too old", async ({ page, complaints }) => {
+test("browser that cannot compile the program is reported as too old", long, async ({ page, complaints }) => {
   complaints.expected = true;
   await page.addInitScript(() => {
     WebAssembly.instantiateStreaming = WebAssembly.instantiate = () => Promise.reject(new WebAssembly.CompileError("invalid opcode"));
@@ -254,7 +254,7 @@ test("browser that cannot compile the program is reported as too old", async ({ 
   await expect(page.locator("[data-crash-text]")).toContainText("too old for Raftarium");
 });
 
-test("cluster keeps running while the browser translates the page", async ({ lab, page }) => {
+test("cluster keeps running while the browser translates the page", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.pause();
   // Replace translatable text nodes with elements, as browsers do.
@@ -275,7 +275,7 @@ test("cluster keeps running while the browser translates the page", async ({ lab
   await expect(clock).not.toHaveText(await clock.innerText());
 });
 
-test("web app manifest identifies the app by the URL of the page", { tag: "@chromium" }, async ({ page }) => {
+test("web app manifest identifies the app by the URL of the page", { tag: ["@chromium", ...long.tag] }, async ({ page }) => {
   await page.goto("./");
   const session = await page.context().newCDPSession(page);
   const { manifest } = await session.send("Page.getAppManifest");

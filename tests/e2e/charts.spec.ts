@@ -1,6 +1,6 @@
 // The figures tab: charts that follow the run, jump to the measured event, and export as CSV.
 import { download } from "./download.ts";
-import { daily, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
 
 const NAMES = { election: "election", commit: "commit", messages: "messages a commit", bytes: "bytes a commit" } as const;
 type Name = keyof typeof NAMES;
@@ -52,7 +52,7 @@ test("figures grow with the run, follow time travel, and link to where they were
   await expect(lab.command("save-figures")).toBeDisabled();
 });
 
-test("the CSV export contains the numbers shown on the page", async ({ lab, page }) => {
+test("the CSV export contains the numbers shown on the page", long, async ({ lab, page }) => {
   await lab.open({ speed: "1", seed: "7f3a" });
   await committed(lab, ["set x 1", "set y 22", "add x 3"]);
   const file = await download(page, () => lab.command("save-figures").click());
@@ -91,7 +91,7 @@ test("axe finds no problems in the figures, next to the stage and in a phone's s
 });
 
 for (const lang of ["en", "de"]) {
-  test(`the tabs fit in one line, also on a phone: ${lang}`, daily(lang === "de"), async ({ page }) => {
+  test(`the tabs fit in one line, also on a phone: ${lang}`, long, async ({ page }) => {
     await page.goto(`./?lang=${lang}&seed=7f3a`);
     await expect(page.locator("[data-node]").first()).toBeVisible();
     const cramped = (row: string, button: string) =>

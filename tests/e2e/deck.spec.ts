@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Page } from "@playwright/test";
-import { expect, test } from "./lab.ts";
+import { daily, expect, long, test } from "./lab.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 
@@ -57,7 +57,7 @@ test("element keeps the keys that act on a node, and leaves the remote's keys to
   await expect(page.locator("#down, #up")).toHaveText(["PageDown PageUp", "PageDown PageUp"]);
 });
 
-test("element keeps the keys that press a button, and leaves the arrows to the deck", async ({ page }) => {
+test("element keeps the keys that press a button, and leaves the arrows to the deck", long, async ({ page }) => {
   await open(page, ELEMENT);
   const play = page.locator("button.play");
   await play.click();
@@ -70,7 +70,7 @@ test("element keeps the keys that press a button, and leaves the arrows to the d
   await expect(page.locator("#down, #up")).toHaveText(["ArrowRight", "ArrowRight"]);
 });
 
-test("element uses no key once its slide has been turned", async ({ page }) => {
+test("element uses no key once its slide has been turned", long, async ({ page }) => {
   await open(page, ELEMENT);
   const node = page.locator('[data-node="A"]');
   await node.locator("[data-disc]").click();
@@ -86,7 +86,7 @@ for (const [name, more, clicked] of [
   ["timeline", () => `&host=${origin()}`, "[data-timeline]"],
   ["lesson", () => "#tour/leader/votes", "main"],
 ] as const)
-  test(`remote turns the slides of the guide's example after a click on the frame's ${name}`, async ({ page }) => {
+  test(`remote turns the slides of the guide's example after a click on the frame's ${name}`, daily(name === "stage"), async ({ page }) => {
     await open(page, guideExample(more()));
     const frame = page.frameLocator("iframe");
     if (name === "lesson") await expect(frame.locator(".course")).toBeVisible();

@@ -1,7 +1,7 @@
 // The element <raft-cluster> in an ordinary page. `cargo xtask package` builds it.
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
-import { expect, Lab, test } from "./lab.ts";
+import { daily, expect, Lab, long, test } from "./lab.ts";
 import { LESSON, linkTo } from "./own-lesson.ts";
 import { letFramesPass } from "./waits.ts";
 
@@ -29,7 +29,7 @@ function gate(): { allow: () => void; allowed: Promise<void> } {
   return { allow, allowed };
 }
 
-test("article keeps its height while script and program load", async ({ page }) => {
+test("article keeps its height while script and program load", long, async ({ page }) => {
   const { allow, allowed } = gate();
   const requested = await open(page, "article.html", allowed);
   const height = () => page.evaluate(() => document.body.scrollHeight);
@@ -45,7 +45,7 @@ test("article keeps its height while script and program load", async ({ page }) 
   expect(requested.filter((file) => file.endsWith(".wasm"))).toHaveLength(1);
 });
 
-test("cluster fills the height that the page sets", async ({ page }) => {
+test("cluster fills the height that the page sets", long, async ({ page }) => {
   await open(page, "slides.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -53,7 +53,7 @@ test("cluster fills the height that the page sets", async ({ page }) => {
   expect(inner).toEqual(outer);
 });
 
-test("first cluster of a German page has a German caption", async ({ page }) => {
+test("first cluster of a German page has a German caption", long, async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.evaluate(() => (document.documentElement.lang = "de"));
@@ -63,7 +63,7 @@ test("first cluster of a German page has a German caption", async ({ page }) => 
   await expect(first.locator(".says")).toHaveText(/Knoten/);
 });
 
-test("caption names a program that did not load, and the next click loads it", async ({ page, complaints }) => {
+test("caption names a program that did not load, and the next click loads it", long, async ({ page, complaints }) => {
   complaints.expected = true;
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
@@ -115,7 +115,7 @@ test("methods and clicks change the cluster, and events report it", async ({ pag
   await expect(first.locator("[data-node][data-state=stopped]")).toHaveCount(0);
 });
 
-test("a cluster outside the window draws no frames", async ({ page }) => {
+test("a cluster outside the window draws no frames", long, async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -129,7 +129,7 @@ test("a cluster outside the window draws no frames", async ({ page }) => {
 });
 
 for (const device of ["mouse", "keyboard"])
-  test(`a lesson shows its own text, has its own speed, and waits at a question for the ${device}`, async ({ page }) => {
+  test(`a lesson shows its own text, has its own speed, and waits at a question for the ${device}`, long, async ({ page }) => {
     await open(page, "article.html");
     const lesson = `chapter: mine
 title: Mine
@@ -193,7 +193,7 @@ test("changed attributes load the cluster again, once for all of them", async ({
   await expect(first.locator(".play")).toBeHidden();
 });
 
-test("a wrong attribute shows its error, and a right one after it shows a cluster", async ({ page }) => {
+test("a wrong attribute shows its error, and a right one after it shows a cluster", long, async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -204,7 +204,7 @@ test("a wrong attribute shows its error, and a right one after it shows a cluste
   await expect(first.locator("[data-node]")).toHaveCount(5);
 });
 
-test("a lesson that arrives late does not replace the run that was set after it", async ({ page, complaints }) => {
+test("a lesson that arrives late does not replace the run that was set after it", long, async ({ page, complaints }) => {
   complaints.expected = true;
   const { allow, allowed } = gate();
   await open(page, "article.html");
@@ -238,7 +238,7 @@ test("setWasmUrl loads the module from another address", async ({ page }) => {
   expect(requested.filter((file) => file.endsWith(".wasm"))).toEqual([]);
 });
 
-test("the picture fills its place in a scaled slide", async ({ page }) => {
+test("the picture fills its place in a scaled slide", long, async ({ page }) => {
   const { allow, allowed } = gate();
   await open(page, "article.html", allowed);
   await page.evaluate(() => (document.body.style.transform = "scale(0.5)"));
@@ -250,7 +250,7 @@ test("the picture fills its place in a scaled slide", async ({ page }) => {
   expect(picture!.height).toBeCloseTo(stage!.height, 0);
 });
 
-test("the theme follows the colour of the text around the element", async ({ page }) => {
+test("the theme follows the colour of the text around the element", long, async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await expect(first.locator("[data-node]")).toHaveCount(5);
@@ -260,7 +260,7 @@ test("the theme follows the colour of the text around the element", async ({ pag
   }
 });
 
-test("arrow keys lead to every node", async ({ page }) => {
+test("arrow keys lead to every node", long, async ({ page }) => {
   await open(page, "article.html");
   const first = page.locator("raft-cluster").first();
   await first.locator("[data-node=A]").focus();
@@ -272,7 +272,7 @@ test("arrow keys lead to every node", async ({ page }) => {
 });
 
 for (const device of ["mouse", "keyboard"])
-  test(`buttons, nodes and links act on the cluster with the ${device}`, async ({ page }) => {
+  test(`buttons, nodes and links act on the cluster with the ${device}`, daily(device === "mouse"), async ({ page }) => {
     await open(page, "article.html");
     const press = async (control: Locator) => {
       if (device === "mouse") return control.click();

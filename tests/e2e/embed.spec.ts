@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { download } from "./download.ts";
-import { daily, expect, findings, Lab, long, longAlone, test } from "./lab.ts";
+import { expect, findings, Lab, long, longAlone, test } from "./lab.ts";
 import { LESSON, linkTo } from "./own-lesson.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
@@ -41,7 +41,7 @@ async function alone(lab: Lab, query: string): Promise<void> {
   await expect(lab.nodes().first()).toBeVisible();
 }
 
-test("frame shows only stage, caption, timeline and controls, or just the stage with controls=0", async ({ lab, page }) => {
+test("frame shows only stage, caption, timeline and controls, or just the stage with controls=0", long, async ({ lab, page }) => {
   await alone(lab, "seed=7");
   await expect(app(lab)).toHaveAttribute("data-embed", "controls");
   for (const shown of ["[data-caption]", "[data-timeline]", '[data-command="way-out"]']) await expect(page.locator(shown)).toBeVisible();
@@ -52,7 +52,7 @@ test("frame shows only stage, caption, timeline and controls, or just the stage 
   await expect(page.locator("button:visible, a:visible, [data-caption], [data-timeline]")).toHaveCount(0);
 });
 
-test("frame stays paused until the user presses play, and its stage ignores clicks", async ({ lab, page }) => {
+test("frame stays paused until the user presses play, and its stage ignores clicks", long, async ({ lab, page }) => {
   await alone(lab, "seed=7&speed=1");
   await lab.expectPaused();
   const box = await lab.link("A-B").boundingBox();
@@ -82,12 +82,12 @@ test("theme and language in the URL override stored settings, and the frame stor
   await page.waitForFunction(() => (window as unknown as { unchanged(): boolean }).unchanged(), null, { polling: 20 });
 });
 
-test("frame reports invalid options in its URL", async ({ lab, page }) => {
+test("frame reports invalid options in its URL", long, async ({ lab, page }) => {
   await alone(lab, "controls=maybe&host=example.org");
   await expect(page.locator("[data-notice]")).toContainText("must be 0 or 1, not “maybe”. The host in the address");
 });
 
-test("link out of the frame opens the same run at the same event", async ({ lab, page, context }) => {
+test("link out of the frame opens the same run at the same event", long, async ({ lab, page, context }) => {
   await alone(lab, "seed=2a&speed=1&autoplay=1");
   await lab.leader();
   await page.keyboard.press("ArrowLeft");
@@ -103,7 +103,7 @@ test("link out of the frame opens the same run at the same event", async ({ lab,
 });
 
 // In Firefox, Playwright sends keys to the host page even when the frame has focus.
-test("focused frame handles keys without scrolling the host page", { tag: "@chromium" }, async ({ lab, page }) => {
+test("focused frame handles keys without scrolling the host page", { tag: ["@chromium", ...long.tag] }, async ({ lab, page }) => {
   served = `<!doctype html><body><p>Above.</p><iframe src="${frame("seed=7&speed=1")}" width="640" height="400"></iframe><br>${"Below.<br>".repeat(400)}`;
   await page.goto(around);
   const inner = page.frameLocator("iframe");
@@ -124,7 +124,7 @@ test("focused frame handles keys without scrolling the host page", { tag: "@chro
   expect(await page.evaluate(() => scrollY)).toBe(0);
 });
 
-test("page keeps its keys from the browser while it is busy", async ({ lab, page }) => {
+test("page keeps its keys from the browser while it is busy", long, async ({ lab, page }) => {
   await alone(lab, "seed=7&speed=1&autoplay=1");
   await page.evaluate(() => {
     // After 16 ms of work, yew lets its messages wait for a timer. Here that happens after every message.
@@ -140,7 +140,7 @@ test("page keeps its keys from the browser while it is busy", async ({ lab, page
 
 for (const size of [{ width: 640, height: 400 }, { width: 320, height: 240 }]) {
   for (const controls of [1, 0]) {
-    test(`nothing overlaps in a frame of ${size.width} x ${size.height}, controls=${controls}`, daily(size.width === 320 && controls === 1), async ({ lab, page }) => {
+    test(`nothing overlaps in a frame of ${size.width} x ${size.height}, controls=${controls}`, long, async ({ lab, page }) => {
       await page.setViewportSize(size);
       await alone(lab, `seed=7&speed=1&autoplay=1&controls=${controls}`);
       await lab.leader();
@@ -178,7 +178,7 @@ for (const size of [{ width: 640, height: 400 }, { width: 320, height: 240 }]) {
 }
 
 for (const theme of ["light", "dark"] as const) {
-  test(`axe finds no accessibility problems in a frame: ${theme}`, daily(theme === "dark"), async ({ lab, page }) => {
+  test(`axe finds no accessibility problems in a frame: ${theme}`, long, async ({ lab, page }) => {
     for (const controls of [1, 0]) {
       await page.setViewportSize({ width: 640, height: 400 });
       await alone(lab, `seed=7&speed=1&autoplay=1&theme=${theme}&controls=${controls}`);
@@ -263,7 +263,7 @@ test("frame sends its state at most about ten times a second, however often the 
   expect(states.length / seconds).toBeLessThan(12);
 });
 
-test("frame keeps writing if its address says so, until the host page ends that", async ({ lab, page }) => {
+test("frame keeps writing if its address says so, until the host page ends that", long, async ({ lab, page }) => {
   served = listening(`writing=1&autoplay=1&speed=1&host=${around}`);
   await page.goto(around);
   await expect.poll(() => received(lab, "state")).not.toHaveLength(0);
@@ -274,7 +274,7 @@ test("frame keeps writing if its address says so, until the host page ends that"
   }
 });
 
-test("frame answers an invalid message with an error and does not change", async ({ lab, page }) => {
+test("frame answers an invalid message with an error and does not change", long, async ({ lab, page }) => {
   served = listening(`seed=7&speed=1&lang=en&host=${around}`);
   await page.goto(around);
   await expect.poll(() => received(lab, "ready")).toHaveLength(1);
@@ -354,7 +354,7 @@ const guide = async () => {
 };
 
 for (const late of [false, true])
-  test(`example from the embedding guide plays${late ? ", even if the article ends long after the frame is ready" : ""}`, late ? {} : long, async ({ page }) => {
+  test(`example from the embedding guide plays${late ? ", even if the article ends long after the frame is ready" : ""}`, long, async ({ page }) => {
     const [first, last] = (/```html\n(<iframe id="run"[\s\S]*?)```/.exec(await guide())?.[1] ?? "").split("</iframe>");
     let finish = () => {};
     served = `<!doctype html><meta charset="utf-8"><body>${first}</iframe>`;
@@ -368,7 +368,7 @@ for (const late of [false, true])
     rest = "";
   });
 
-test("run can be saved in the tab opened from a frame with the guide's sandbox attribute", async ({ page, context, browserName }) => {
+test("run can be saved in the tab opened from a frame with the guide's sandbox attribute", long, async ({ page, context, browserName }) => {
   const sandbox = /sandbox="[^"]*"/.exec(await guide())?.[0] ?? "sandbox";
   served = `<!doctype html><iframe src="${frame("seed=2a")}" ${sandbox} width="640" height="400"></iframe>`;
   await page.goto(clickableHost(browserName));
@@ -408,7 +408,7 @@ test("lesson in a frame has its sentences, question, exercises and Back, and lea
   expect(await page.evaluate(() => history.length)).toBe(entries);
 });
 
-test("frame opens a step of the tour, stays in its chapter, and links to the current step", async ({ lab, page, context }) => {
+test("frame opens a step of the tour, stays in its chapter, and links to the current step", long, async ({ lab, page, context }) => {
   await alone(lab, "#tour/leader/votes");
   const panel = page.locator(".course");
   await expect(panel).toHaveAttribute("data-stop", "votes");
@@ -427,12 +427,12 @@ test("frame opens a step of the tour, stays in its chapter, and links to the cur
   await expect(await opened).toHaveURL(new URL(`./#tour/leader/${await panel.getAttribute("data-stop")}`, page.url()).href);
 });
 
-test("frame lists the errors of a lesson", async ({ lab, page }) => {
+test("frame lists the errors of a lesson", long, async ({ lab, page }) => {
   await alone(lab, `#${linkTo(LESSON.replace("nodes: 3", "nodes: 30"))}`);
   await expect(page.locator('[data-dialog="faults"]')).toContainText("line 4: ");
 });
 
-test("embed code that is copied in a chapter names its step", async ({ lab, page }) => {
+test("embed code that is copied in a chapter names its step", long, async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
   await page.goto("./#tour/leader/votes");
   await expect(page.locator(".course")).toHaveAttribute("data-stop", "votes");
@@ -440,7 +440,7 @@ test("embed code that is copied in a chapter names its step", async ({ lab, page
   await expect(page.locator('[data-field="link"]')).toHaveValue(/\?embed=1#tour\/leader\/votes"/);
 });
 
-test("frame shows given logs without the editor, and names the fault of a bad table", async ({ lab, page }) => {
+test("frame shows given logs without the editor, and names the fault of a bad table", long, async ({ lab, page }) => {
   await alone(lab, "#logs/1,1,4/1,1,stopped/-");
   await expect(lab.nodes()).toHaveCount(3);
   await expect(page.locator("[data-log] [data-index]")).toHaveCount(5);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { download } from "./download.ts";
-import { drop, expect, loadAfresh, test, travel } from "./lab.ts";
+import { daily, drop, expect, loadAfresh, long, test, travel } from "./lab.ts";
 
 const PROGRAM = process.env.RAFTARIUM_PROGRAM ?? join(import.meta.dirname, "../../target/debug/raftarium");
 
@@ -22,7 +22,7 @@ test.beforeAll(() => {
 test.afterAll(() => rmSync(directory, { recursive: true }));
 
 for (const [language, warning] of [["en", "only on this computer"], ["de", "nur auf diesem Computer"]] as const)
-  test(`file says where its links work, and a copied link opens the run (${language})`, async ({ lab, page }) => {
+  test(`file says where its links work, and a copied link opens the run (${language})`, daily(language === "en"), async ({ lab, page }) => {
     await page.addInitScript(() => {
       const writeText = async (text: string) => void (document.body.dataset.copied = text);
       Object.defineProperty(navigator, "clipboard", { value: { writeText } });
@@ -38,13 +38,13 @@ for (const [language, warning] of [["en", "only on this computer"], ["de", "nur 
     await expect(page.locator("[data-seed]")).toHaveText("2a");
   });
 
-test("page from a server does not warn about its links", async ({ lab, page }) => {
+test("page from a server does not warn about its links", long, async ({ lab, page }) => {
   await lab.open();
   await lab.command("share").click();
   await expect(page.locator('[data-dialog="share"]')).not.toContainText("this computer");
 });
 
-test("Share in the file saves the run and a picture", async ({ lab, page }) => {
+test("Share in the file saves the run and a picture", long, async ({ lab, page }) => {
   await page.goto(`${address}?seed=2a`);
   for (const [command, name] of [["save", /\.json$/], ["save-png", /\.png$/]] as const) {
     await lab.command("share").click();
@@ -53,7 +53,7 @@ test("Share in the file saves the run and a picture", async ({ lab, page }) => {
   }
 });
 
-test("tabs of the file are steps in the history", async ({ page }) => {
+test("tabs of the file are steps in the history", long, async ({ page }) => {
   await page.goto(`${address}#lab`);
   await page.locator('[data-place="tour"]').click();
   await expect(page).toHaveURL(/\.html#tour\//);
@@ -61,7 +61,7 @@ test("tabs of the file are steps in the history", async ({ page }) => {
   await expect(page.locator("[data-place][aria-current]")).toHaveText("Lab");
 });
 
-test("trace links to its card in the same file", async ({ lab, page }) => {
+test("trace links to its card in the same file", long, async ({ lab, page }) => {
   await page.goto(`${address}?seed=2a`);
   await expect(lab.nodes().first()).toBeVisible();
   await drop(lab, [{ name: "late-append.trace", content: readFileSync(new URL("late-append.trace", import.meta.url), "utf8") }]);

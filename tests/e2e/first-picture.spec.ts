@@ -1,6 +1,6 @@
 // What a visitor sees while the program loads, and that a running page needs no network.
 import type { Page } from "@playwright/test";
-import { daily, expect, test } from "./lab.ts";
+import { daily, expect, long, test } from "./lab.ts";
 import { seeded } from "./seeded.ts";
 import { settle } from "./waits.ts";
 
@@ -35,7 +35,7 @@ for (let number = 0; number < 40; number++) {
   const random = seeded(number);
   const [width, height] = (KNOWN[number] ?? [320 * 8 ** random(), 360 * 4 ** random()]).map(Math.round);
   const language = number % 2 === 0 ? "en" : "de";
-  test(`nothing jumps when the program arrives: ${width}x${height}, ${language}`, daily(number < 10), async ({ lab, page }) => {
+  test(`nothing jumps when the program arrives: ${width}x${height}, ${language}`, daily(number < 2), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     const release = await holdProgram(page);
     await page.goto(`./?lang=${language}${number % 3 === 0 ? "#opening" : ""}`, { waitUntil: "domcontentloaded" });
@@ -73,7 +73,7 @@ test("clicks before the program has arrived show as pending, and are then carrie
   await expect(lab.link("A-E")).toHaveAttribute("data-cut", "both");
 });
 
-test("an impatient Next before the program has arrived counts once, and keeps the focus", async ({ lab, page }) => {
+test("an impatient Next before the program has arrived counts once, and keeps the focus", long, async ({ lab, page }) => {
   const release = await holdProgram(page);
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.locator('[data-name="next"]').dblclick();
@@ -82,7 +82,7 @@ test("an impatient Next before the program has arrived counts once, and keeps th
   expect(await page.locator(".caption-says").textContent()).toContain("asks the others");
 });
 
-test("after a long download, the first sentence is not read a second time", async ({ lab, page }) => {
+test("after a long download, the first sentence is not read a second time", long, async ({ lab, page }) => {
   const release = await holdProgram(page);
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.evaluate(() => advanceClock(6_000));
@@ -92,7 +92,7 @@ test("after a long download, the first sentence is not read a second time", asyn
   expect(await lab.inRole("candidate")).toEqual(["A"]);
 });
 
-test("progress bar grows while the program downloads", { tag: "@chromium" }, async ({ page, complaints }) => {
+test("progress bar grows while the program downloads", { tag: ["@chromium", ...long.tag] }, async ({ page, complaints }) => {
   // The test ends before the download.
   complaints.expected = true;
   const session = await page.context().newCDPSession(page);
@@ -104,7 +104,7 @@ test("progress bar grows while the program downloads", { tag: "@chromium" }, asy
   await expect(page.locator("[data-starting] circle"), "the tour does not begin with five discs").toHaveCount(0);
 });
 
-test("running page downloads nothing for a click, the tour, the cards or a search", async ({ lab, page }) => {
+test("running page downloads nothing for a click, the tour, the cards or a search", long, async ({ lab, page }) => {
   const files = [/tour-\w+\.txt$/, /cards-\w+\.txt$/, /worker-\w+\.js$/, /finder-\w+\.wasm$/];
   const arrived = Promise.all(files.map((file) => page.waitForEvent("requestfinished", (request) => file.test(request.url()))));
   await page.goto("./");
@@ -122,7 +122,7 @@ test("running page downloads nothing for a click, the tour, the cards or a searc
   await expect(page.locator('[data-find="found"]')).toBeVisible({ timeout: 50_000 });
 });
 
-test("address that lacks its final slash is told so", async ({ page, baseURL, complaints }) => {
+test("address that lacks its final slash is told so", long, async ({ page, baseURL, complaints }) => {
   complaints.expected = true;
   const address = baseURL!.slice(0, -1);
   const body = await (await page.request.get("./")).text();

@@ -1,6 +1,6 @@
 // The page's own fonts: which characters they contain, when they load, and that the layout does not move.
 import { readdir, readFile } from "node:fs/promises";
-import { expect, test } from "./lab.ts";
+import { expect, long, test } from "./lab.ts";
 
 const FONT = /\.woff2$/;
 const ROOT = new URL("../../", import.meta.url);
@@ -34,7 +34,7 @@ test("Inter has every character that the page uses", async ({ lab, page }) => {
   expect(missing, "run web/fonts/make.py").toEqual([]);
 });
 
-test("the fonts load once, after the program", async ({ lab, page }) => {
+test("the fonts load once, after the program", long, async ({ lab, page }) => {
   await lab.open();
   await page.evaluate(() => document.fonts.ready);
   const loaded = await page.evaluate(() =>
@@ -46,7 +46,7 @@ test("the fonts load once, after the program", async ({ lab, page }) => {
   for (const font of fonts) expect(font.startTime, font.name).toBeGreaterThanOrEqual(program?.responseEnd ?? Infinity);
 });
 
-test("the layout does not move when the fonts arrive", async ({ lab, page }) => {
+test("the layout does not move when the fonts arrive", long, async ({ lab, page }) => {
   let release = () => {};
   const held = new Promise<void>((done) => (release = done));
   await page.route(FONT, async (route) => {

@@ -1,14 +1,14 @@
 // A student asks how a table of logs could arise.
 import type { Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { daily, expect, findingsInBothThemes, test, travel } from "./lab.ts";
+import { expect, findingsInBothThemes, long, test, travel } from "./lab.ts";
 
 const answer = (page: Page, verdict: string) => page.locator(`[data-occurs="${verdict}"]`);
 const panels = (page: Page) => page.locator("[data-strip-panel]");
 const caption = (page: Page) => page.locator("[data-caption]");
 
 for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 }])
-  test(`the tour leads to the history of figure 7 at ${viewport.width} px`, daily(viewport.width > 400), async ({ lab, page }) => {
+  test(`the tour leads to the history of figure 7 at ${viewport.width} px`, long, async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize(viewport);
     await page.goto("./#tour/figure-7/safe");
@@ -32,7 +32,7 @@ for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 
     await expect(page.locator("[data-logs]")).toHaveValue(/^L: 1 1 1 4 4 5 5 6 6 6 stopped\n/);
   });
 
-test("an answer has an address, and Back leaves it", async ({ lab, page }) => {
+test("an answer has an address, and Back leaves it", long, async ({ lab, page }) => {
   await page.goto("./#logs/S1:1/S2:1/S3:2");
   await lab.command("logs-history").click();
   await expect(answer(page, "no")).toContainText(/One more election would do.*Nobody could have won term 2.*S1 already had an entry/s);
@@ -52,7 +52,7 @@ test("an answer has an address, and Back leaves it", async ({ lab, page }) => {
   await expect(page.locator('[data-can-win="ABC"]')).toBeVisible();
 });
 
-test("a part of a cluster leads to the history of a larger one", async ({ lab, page }) => {
+test("a part of a cluster leads to the history of a larger one", long, async ({ lab, page }) => {
   await page.goto("./#logs/leader:1,1,3,3,3,5,term7/c:1,1,6,6,6,6,6&history");
   await expect(answer(page, "no")).toContainText(/but in a cluster of 3.*leader has an entry of term 5/s);
   await expect(panels(page).locator(".row-name")).toHaveText(["leader", "c"]);

@@ -31,7 +31,7 @@ async function expectIdle(lab: Lab, when: string): Promise<void> {
   expect(spent, `milliseconds of thread time ${when}`).toBeLessThan(IDLE_MS_MAX);
 }
 
-test("a paused page requests no frames", async ({ lab, page }) => {
+test("a paused page requests no frames", longAlone, async ({ lab, page }) => {
   await countFrames(page);
   await lab.open({ speed: "1" });
   await lab.leader();

@@ -1,6 +1,6 @@
 // Choosing between English and German. The texts themselves are tested next to their tables.
 import { type Page } from "@playwright/test";
-import { expect, test } from "./lab";
+import { expect, long, test } from "./lab.ts";
 
 /** All text on the page, including tooltips, placeholders and labels for screen readers. */
 const read = (page: Page): Promise<string> =>
@@ -13,7 +13,7 @@ const read = (page: Page): Promise<string> =>
     return said.join("\n");
   });
 
-test("the page is in German if the address contains lang=de", async ({ page }) => {
+test("the page is in German if the address contains lang=de", long, async ({ page }) => {
   await page.goto("./?lang=de&seed=7f3a&speed=1");
   await expect(page.locator("[data-node]").first()).toBeVisible();
   await expect(page.locator("html")).toHaveAttribute("lang", "de");
@@ -43,7 +43,7 @@ test("a language chosen in the settings applies at once and is remembered", asyn
 
 test.describe("the browser's language", () => {
   test.use({ locale: "de-AT" });
-  test("is used unless the address names another", async ({ page }) => {
+  test("is used unless the address names another", long, async ({ page }) => {
     await page.goto("./");
     await expect(page.locator("html")).toHaveAttribute("lang", "de");
     // Leaving earlier would cancel the download of the program or the fonts, which is reported as an error.

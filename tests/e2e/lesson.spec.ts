@@ -1,6 +1,6 @@
 // A teacher's own lesson: opened from a file, shared by its address, refused with a list of all faults.
 import { readFile } from "node:fs/promises";
-import { drop, expect, test } from "./lab.ts";
+import { drop, expect, long, test } from "./lab.ts";
 import { LESSON } from "./own-lesson.ts";
 
 const root = new URL("../../", import.meta.url);
@@ -25,7 +25,7 @@ test("the lesson from the documentation opens from a file and is shared by its a
   await expect(course).toContainText("The leader stops, and the other two elect a new one");
 });
 
-test("a teacher's own challenge keeps its address when its hint is shown", async ({ lab, page }) => {
+test("a teacher's own challenge keeps its address when its hint is shown", long, async ({ lab, page }) => {
   await lab.open({ speed: "1/50" });
   await drop(lab, [{ name: "mine.txt", content: (await documented()).find((text) => text.includes("challenge: my-challenge"))! }]);
   await expect(page.locator("[data-challenge='my-challenge']")).toBeVisible();
@@ -34,7 +34,7 @@ test("a teacher's own challenge keeps its address when its hint is shown", async
   await expect(page).toHaveURL(/#lesson=[\w-]+$/);
 });
 
-test("an invalid lesson is refused with every fault and its line", async ({ lab, page }) => {
+test("an invalid lesson is refused with every fault and its line", long, async ({ lab, page }) => {
   await lab.open({ speed: "1/50" });
   await drop(lab, [{ name: "wrong.txt", content: await readFile(new URL("crates/raft-lessons/tests/wrong.txt", root), "utf8") }]);
   const dialog = page.locator('[data-dialog="faults"]');
@@ -47,7 +47,7 @@ test("an invalid lesson is refused with every fault and its line", async ({ lab,
   await expect(lab.nodes()).toHaveCount(5);
 });
 
-test("a lesson that `raftarium open` serves in place of a link opens", async ({ page }) => {
+test("a lesson that `raftarium open` serves in place of a link opens", long, async ({ page }) => {
   await page.route("**/live/feed", (route) => route.fulfill({ body: LESSON, contentType: "application/octet-stream" }));
   await page.goto("./?live=7f3a");
   await page.getByRole("button", { name: "No", exact: true }).click();

@@ -82,7 +82,7 @@ test("opening a link, even a damaged one, keeps the previous run in the recent r
   await recent("2a");
 });
 
-test("a challenge keeps its address when a move follows an opened link", { tag: "@chromium" }, async ({ lab, page, context }) => {
+test("a challenge keeps its address when a move follows an opened link", { tag: ["@chromium", ...long.tag] }, async ({ lab, page, context }) => {
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await arrange(lab);
   await lab.share("copy-link");
@@ -117,7 +117,7 @@ test("a link entered in the open page replaces the running cluster, and a button
   await expect.poll(() => new URL(page.url()).hash, "the address does not contain the run of the link").toBe("");
 });
 
-test("a link with a damaged or invalid run shows one sentence, and the cluster keeps running", async ({ lab, page }) => {
+test("a link with a damaged or invalid run shows one sentence, and the cluster keeps running", long, async ({ lab, page }) => {
   await lab.open({ seed: "7", speed: "1" });
   await lab.leader();
   for (const hash of ["run=AAAA", "run=%%%", `run=${"A".repeat(9_000)}`, "run=", "run=AAAA&event=x"]) {
@@ -153,7 +153,7 @@ test("a saved file opens by drag and drop and by the file dialog", { tag: "@chro
   await expect(page.locator("[data-seed]")).toHaveText("2a");
 });
 
-test("files that are not recordings show one sentence, and the cluster keeps running", { tag: "@chromium" }, async ({ lab, page }) => {
+test("files that are not recordings show one sentence, and the cluster keeps running", { tag: ["@chromium", ...long.tag] }, async ({ lab, page }) => {
   const text = await broken();
   await lab.open({ seed: "7", speed: "1" });
   await lab.leader();
@@ -272,7 +272,7 @@ test("the flag on the timeline and the laws tab lead to the event that breaks a 
   await expect.poll(() => lab.clock()).toBe("0.484 s");
 });
 
-test("the laws tab shows that all laws hold, with their sections of the paper", async ({ lab, page }) => {
+test("the laws tab shows that all laws hold, with their sections of the paper", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await expect(page.locator('[data-command="tab-laws"]')).toHaveAccessibleName("14 invariants hold");

@@ -104,7 +104,7 @@ async function watch(lab: Lab, cluster: Cluster): Promise<string> {
 // The nodes log in UTC, and the page must agree with them wherever the browser is.
 test.use({ timezoneId: "Asia/Tokyo" });
 
-test("page shows a running cluster, and a command of a client", async ({ lab, cluster, strip }) => {
+test("page shows a running cluster, and a command of a client", long, async ({ lab, cluster, strip }) => {
   const leader = await watch(lab, cluster);
   await expect(strip).toContainText("Real cluster, live");
   await expect(lab.page.locator("[data-clock]")).toHaveText(/^\d\d:\d\d:\d\d\.\d{3}/);
@@ -154,7 +154,7 @@ test("stopped leader is replaced, and the user can go back and ask why", async (
   await expect(lab.command("watch")).toHaveAttribute("aria-pressed", "true");
 });
 
-test("paused node is marked, and cut links can be mended", async ({ lab, cluster, page }) => {
+test("paused node is marked, and cut links can be mended", long, async ({ lab, cluster, page }) => {
   const leader = await watch(lab, cluster);
   await expect.poll(() => lab.inRole("follower")).toHaveLength(2);
   const [follower, other] = await lab.inRole("follower");
@@ -174,7 +174,7 @@ test("paused node is marked, and cut links can be mended", async ({ lab, cluster
   await expect(page.locator("[data-strip]")).not.toHaveAttribute("data-acts");
 });
 
-test("node that joins appears on the page", async ({ lab, cluster, page }) => {
+test("node that joins appears on the page", long, async ({ lab, cluster, page }) => {
   await watch(lab, cluster);
   const [config, port] = [join(cluster.directory, "cluster/cluster.toml"), Number(new URL(cluster.server).port)];
   await appendFile(config, `\n[nodes.4]\nraft = "127.0.0.1:${port + 2004}"\nhttp = "127.0.0.1:${port + 1004}"\njoins = true\n`);
@@ -191,7 +191,7 @@ test("node that joins appears on the page", async ({ lab, cluster, page }) => {
   }
 });
 
-test("incident open shows the incident at once, also after a reload", async ({ lab, cluster, strip, page }) => {
+test("incident open shows the incident at once, also after a reload", long, async ({ lab, cluster, strip, page }) => {
   await watch(lab, cluster);
   const config = join(cluster.directory, "cluster/cluster.toml");
   const reign = () => {
@@ -231,7 +231,7 @@ test("incident open shows the incident at once, also after a reload", async ({ l
   }
 });
 
-test("page says that the program has ended", async ({ lab, cluster, strip, complaints }) => {
+test("page says that the program has ended", long, async ({ lab, cluster, strip, complaints }) => {
   complaints.expected = true;
   await watch(lab, cluster);
   cluster.process.kill("SIGINT");
@@ -239,7 +239,7 @@ test("page says that the program has ended", async ({ lab, cluster, strip, compl
 });
 
 for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
-  test(`page of a running cluster is accessible, at ${size.width}`, size.width > 390 ? {} : long, async ({ lab, cluster, page }) => {
+  test(`page of a running cluster is accessible, at ${size.width}`, long, async ({ lab, cluster, page }) => {
     await page.setViewportSize(size);
     await watch(lab, cluster);
     expect(await findingsInBothThemes(lab, (theme) => `live-${size.width}-${theme}`)).toEqual([]);

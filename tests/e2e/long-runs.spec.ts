@@ -122,7 +122,7 @@ test("an hour of simulated time stays within the page's memory limit @chromium",
   expect(program + heap).toBeLessThan(MEMORY_MAX);
 });
 
-test("the story's times stay clear of its sentences after 1,000 s", async ({ lab, page }) => {
+test("the story's times stay clear of its sentences after 1,000 s", long, async ({ lab, page }) => {
   const file = JSON.parse(await readFile(new URL("broken.json", import.meta.url), "utf8"));
   // A stopped node has no events, so the run opens at once.
   const actions = [[1, "stop"], [20 * MINUTE, "restart"]].map(([at, action]) => ({ stamp: { at, after: 0 }, action: { do: action, node: 1 } }));

@@ -1,5 +1,5 @@
 // The page works in whatever order it is used: changes of place, keyboard focus, remembered runs. walk.spec.ts has the history.
-import { loadAfresh, daily, editStorage, expect, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, editStorage, expect, long, test, type Lab } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
 /** The page saves a second after a change. By this frame, it has had the chance to save the wrong run. */
@@ -11,7 +11,7 @@ const place = (lab: Lab, name: string) => lab.page.locator(`[data-place="${name}
 const course = (lab: Lab) => lab.page.locator(".course");
 const openCard = (lab: Lab) => lab.page.locator('.app:has([data-place="gallery"][aria-current]) .course');
 
-test("the lab returns to its own run after the gallery, with all rules on", async ({ lab, page }) => {
+test("the lab returns to its own run after the gallery, with all rules on", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.submit("set x 5");
@@ -32,7 +32,7 @@ test("the lab returns to its own run after the gallery, with all rules on", asyn
   await expect(page.locator(".rule-off")).toHaveCount(0);
 });
 
-test("the note about a rule that is off has a button to switch it on", async ({ lab, page }) => {
+test("the note about a rule that is off has a button to switch it on", long, async ({ lab, page }) => {
   await page.goto("./#gallery/forgotten-vote");
   await lab.command("open-in-lab").click();
   await expect(page.locator(".rule-off")).toBeVisible();
@@ -41,7 +41,7 @@ test("the note about a rule that is off has a button to switch it on", async ({ 
   await expect(notice(lab)).toContainText("same seed");
 });
 
-test("the lab returns to a run that was started from a chapter's address", async ({ lab, page }) => {
+test("the lab returns to a run that was started from a chapter's address", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.submit("set x 5");
@@ -112,7 +112,7 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
 });
 
-test("time runs while the settings are open, and Escape returns to the story", async ({ lab, page }) => {
+test("time runs while the settings are open, and Escape returns to the story", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.panel("settings");
   const before = await lab.clock();
@@ -126,7 +126,7 @@ test("time runs while the settings are open, and Escape returns to the story", a
   await expect(page.locator('[data-command="forward"]')).toBeChecked();
 });
 
-test("Space does not reopen a closed dialog, and an open dialog pauses the run", async ({ lab, page }) => {
+test("Space does not reopen a closed dialog, and an open dialog pauses the run", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   for (const command of ["share", "partition"]) {
@@ -163,7 +163,7 @@ test("adding and removing nodes leaves no empty branches behind", long, async ({
   await expect(page.locator("[data-lane]")).toHaveCount(0);
 });
 
-test("an empty command field sends its example, and delete without a key gets a hint", async ({ lab, page }) => {
+test("an empty command field sends its example, and delete without a key gets a hint", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.command("submit").click();
@@ -176,7 +176,7 @@ test("an empty command field sends its example, and delete without a key gets a 
 });
 
 for (const [width, height] of [[1280, 720], [390, 844]] as const)
-  test(`the why button below the caption can be clicked where it is shown: ${width}x${height}`, daily(width === 390), async ({ lab, page }) => {
+  test(`the why button below the caption can be clicked where it is shown: ${width}x${height}`, long, async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();

@@ -23,7 +23,7 @@ test("the page opens and runs offline after it was used once", async ({ lab, pag
   await context.setOffline(false);
 });
 
-test("the offline cache contains only the files that the page needs", async ({ lab, page }) => {
+test("the offline cache contains only the files that the page needs", longAlone, async ({ lab, page }) => {
   await lab.open();
   await ready(page);
   const cached = await page.evaluate(async () => {
@@ -128,7 +128,7 @@ for (const [what, options, address] of [["a reload", {}, ""], ["a link", longAlo
     site.close();
   });
 
-test("a tab keeps its version while another tab switches to the new one", async ({ lab, page, context }) => {
+test("a tab keeps its version while another tab switches to the new one", longAlone, async ({ lab, page, context }) => {
   const site = await serve(newVersion);
   const other = new Lab(await context.newPage());
   await keep(lab, site.url);
@@ -161,7 +161,7 @@ const anotherProject: Read = async (name) => (name === "index.html" ? project : 
 const served: Read = async (name) =>
   name === "offline.js" ? readFile(new URL("../../tools/page-build/src/online.js", import.meta.url)) : project;
 for (const [what, options, later] of [
-  ["another project", {}, anotherProject],
+  ["another project", longAlone, anotherProject],
   ["another project that answers every request with its page", longAlone, async () => project],
   // Only this one needs a new service worker.
   ["the page that `cargo xtask run` serves", { tag: "@measure" }, served],
@@ -192,7 +192,7 @@ for (const [what, options, later] of [
     site.close();
   });
 
-test("a request from a tab that is still open does not bring the deleted cache back", async ({ lab, page, context, complaints }) => {
+test("a request from a tab that is still open does not bring the deleted cache back", longAlone, async ({ lab, page, context, complaints }) => {
   complaints.expected = true;
   const site = await serve(anotherProject);
   await keep(lab, site.url);
@@ -205,7 +205,7 @@ test("a request from a tab that is still open does not bring the deleted cache b
   site.close();
 });
 
-test("the stored page stays while the host answers 503 in HTML", async ({ lab, page, complaints }) => {
+test("the stored page stays while the host answers 503 in HTML", longAlone, async ({ lab, page, complaints }) => {
   complaints.expected = true;
   const asked: string[] = [];
   const site = await serve(async (name) => (asked.push(name), "<!doctype html><title>Maintenance</title>"), { laterStatus: 503 });
@@ -222,7 +222,7 @@ test("the stored page stays while the host answers 503 in HTML", async ({ lab, p
 const withLine = (files: Read, text: string): Read => async (name) =>
   name === "index.html" ? `${await files(name)}<footer hidden>${text}</footer>` : files(name);
 
-test("a page with an added line works offline, and is offered a new version", async ({ lab, page, context }) => {
+test("a page with an added line works offline, and is offered a new version", longAlone, async ({ lab, page, context }) => {
   const site = await serve(withLine(rebuilt, "summer"), { first: withLine(read, "winter") });
   await keep(lab, site.url);
   await context.setOffline(true);
@@ -238,7 +238,7 @@ test("a page with an added line works offline, and is offered a new version", as
   site.close();
 });
 
-test("a line that is added later reaches a visitor who has stored the page", async ({ lab, page }) => {
+test("a line that is added later reaches a visitor who has stored the page", longAlone, async ({ lab, page }) => {
   const site = await serve(withLine(read, "summer"));
   await keep(lab, site.url);
   site.change();

@@ -117,7 +117,7 @@ test("single-letter shortcuts can be switched off, and stay off after a reload",
   await expect(page.locator('[data-dialog="palette"]')).toBeVisible();
 });
 
-test("the ring is one tab stop with arrow keys, and forced colours show the focus @chromium", async ({ lab, page }) => {
+test("the ring is one tab stop with arrow keys, and forced colours show the focus @chromium", long, async ({ lab, page }) => {
   await page.emulateMedia({ forcedColors: "active" });
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
@@ -139,7 +139,7 @@ test("the ring is one tab stop with arrow keys, and forced colours show the focu
 });
 
 for (const colorScheme of ["light", "dark"] as const)
-  test(`every control has visible content in forced colours: ${colorScheme} @chromium`, daily(colorScheme === "dark"), async ({ lab, page }) => {
+  test(`every control has visible content in forced colours: ${colorScheme} @chromium`, long, async ({ lab, page }) => {
     await page.emulateMedia({ forcedColors: "active", colorScheme, reducedMotion: "reduce" });
     /** Controls whose inside has a single colour. For a slider, the track next to its thumb counts. */
     const blank = async () => {

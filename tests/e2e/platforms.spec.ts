@@ -7,7 +7,7 @@ import { type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, extname, join } from "node:path";
 import type { Page } from "@playwright/test";
-import { chooseOption, expect, test } from "./lab.ts";
+import { chooseOption, expect, long, test } from "./lab.ts";
 
 const PROGRAM = process.env.RAFTARIUM_PROGRAM ?? join(import.meta.dirname, "../../target/debug/raftarium");
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
@@ -67,7 +67,7 @@ test.describe("Moodle", () => {
     ["single file", `/pluginfile.php${UPLOADS}/raft.html?forcedownload=0&embed=1`],
     ["single file without slash arguments", `/pluginfile.php?file=${encodeURIComponent(`${UPLOADS}/raft.html`)}&embed=1`],
   ] as const)
-    test(`${what} is the whole page, also after a reload, and its embed code makes a frame`, async ({ page }) => {
+    test(`${what} is the whole page, also after a reload, and its embed code makes a frame`, long, async ({ page }) => {
       await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
       const origin = await moodle();
       const inner = await openFrame(page, origin, address, "resourceobject");
@@ -81,7 +81,7 @@ test.describe("Moodle", () => {
       await expect(inner.locator("[data-embed] .course")).toBeVisible();
     });
 
-  test("frames that an author has written stay frames", async ({ page }) => {
+  test("frames that an author has written stay frames", long, async ({ page }) => {
     const [origin, address] = [await moodle(), `/pluginfile.php${UPLOADS}/index.html?embed=1`];
     // Moodle gives its own id also to the frame of a URL resource.
     for (const [id, rest] of [["run", ""], ["resourceobject", "&seed=7"], ["resourceobject", "#logs/1,2/1/1"]] as const)
@@ -105,13 +105,13 @@ test.describe("Canvas", () => {
     return openFrame(page, await serve((_, response) => response.writeHead(404).end()), `${files}/courses/1/files/7/course%20files/${file}?inline=1`, "file_content");
   }
 
-  test("single file is the whole page", async ({ page }) => {
+  test("single file is the whole page", long, async ({ page }) => {
     const inner = await openInCanvas(page, FILES["single file"]);
     await inner.locator('[data-place="tour"]').click();
     await expect(inner.locator(".course")).toBeVisible();
   });
 
-  test("directory cannot start, and recommends the single file", async ({ page, complaints }) => {
+  test("directory cannot start, and recommends the single file", long, async ({ page, complaints }) => {
     complaints.expected = true;
     const inner = await openInCanvas(page, FILES.directory);
     await expect(inner.getByText(/Canvas.*another origin.*--single-file/)).toBeVisible();
@@ -122,7 +122,7 @@ test.describe("server with a content security policy", () => {
   const withPolicy = (policy: string) => serve(({ pathname }, response) => send(response, pathname, { "content-security-policy": policy }));
 
   for (const form of FORMS) {
-    test(`${form} names what the policy lacks`, async ({ page, complaints }) => {
+    test(`${form} names what the policy lacks`, long, async ({ page, complaints }) => {
       complaints.expected = true;
       await page.goto(`${await withPolicy("script-src 'self'")}/${FILES[form]}`);
       // The policy also blocks the scripts of the single file, so only its static text is left.
@@ -142,7 +142,7 @@ test.describe("server with a content security policy", () => {
     });
   }
 
-  test("element names what the policy lacks", async ({ page, complaints }) => {
+  test("element names what the policy lacks", long, async ({ page, complaints }) => {
     complaints.expected = true;
     const frame = `<meta http-equiv="Content-Security-Policy" content="script-src 'self'">
       <script type="module" src="element/index.js"></script><raft-cluster></raft-cluster>`;
@@ -151,7 +151,7 @@ test.describe("server with a content security policy", () => {
   });
 });
 
-test("file dialog has no filter, because iOS greys out extensions that it does not know", async ({ lab, page }) => {
+test("file dialog has no filter, because iOS greys out extensions that it does not know", long, async ({ lab, page }) => {
   await lab.open();
   await expect(page.locator('input[type="file"]')).toHaveCount(1);
   await expect(page.locator("input[accept]")).toHaveCount(0);

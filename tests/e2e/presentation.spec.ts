@@ -82,7 +82,7 @@ test("keys and clicks do not affect the cluster during a presentation", long, as
   expect(await lab.clock()).toBe(left);
 });
 
-test("a tour chapter can be presented", async ({ lab, page }) => {
+test("a tour chapter can be presented", long, async ({ lab, page }) => {
   await page.goto("./#tour/leader");
   await expect(lab.nodes().first()).toBeVisible();
   await press(lab, "z");

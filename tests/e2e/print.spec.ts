@@ -1,8 +1,8 @@
 // The printed page: what it contains and what it leaves out.
-import { daily, expect, long, test } from "./lab.ts";
+import { expect, long, test } from "./lab.ts";
 
 for (const theme of ["light", "dark"] as const) {
-  test(`the printed page has stage, caption, logs and settings in black on white: ${theme} @chromium`, daily(theme === "dark"), async ({ lab, page }) => {
+  test(`the printed page has stage, caption, logs and settings in black on white: ${theme} @chromium`, long, async ({ lab, page }) => {
     await lab.open({ seed: "7f3a", speed: "1", theme });
     const leader = await lab.leader();
     await lab.submit("set x 1");

@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import type { Locator, Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { daily, expect, type Lab, test, THEMES } from "./lab.ts";
+import { daily, expect, type Lab, long, test, THEMES } from "./lab.ts";
 import { type Box, DENSITY, difference, drawn, type Region, regionOf, screenshotOf, TOLERANCE, useInstalledFonts } from "./pixels.ts";
 import { seeded } from "./seeded.ts";
 import { settle } from "./waits.ts";
@@ -198,7 +198,7 @@ test("any name stays inside a saved strip, and the file stays valid @chromium", 
   await expectPlain(page, svg, await page.locator(".strip-says").allTextContents());
 });
 
-test("a printed history has all entries, and its pale cells are paler than the filled ones @chromium", async ({ page }) => {
+test("a printed history has all entries, and its pale cells are paler than the filled ones @chromium", long, async ({ page }) => {
   await page.goto(`./#logs/${Array(40).fill(1).join(",")}/1/1&history`);
   await expect(page.locator("[data-strip-panel]")).toHaveCount(1);
   // A4 without its margins.

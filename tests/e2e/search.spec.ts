@@ -50,7 +50,7 @@ test("searching again finds a different run", longAlone, async ({ lab }) => {
   expect(runSeed(await state(lab).textContent())).not.toBe(runSeed(first));
 });
 
-test("a search shows its progress and stops when cancelled", async ({ lab, page }) => {
+test("a search shows its progress and stops when cancelled", longAlone, async ({ lab, page }) => {
   await lab.open();
   await endless(lab);
   await expect.poll(() => tried(lab), { timeout: 20_000 }).toBeGreaterThan(2);

@@ -32,7 +32,7 @@ test("the copied embed code is one frame that opens this run at this event", { t
   await expect(inside.locator("[data-clock]").first()).toHaveText(clock ?? "");
 });
 
-test("the embed code is shown in a field when there is no clipboard", async ({ lab, page }) => {
+test("the embed code is shown in a field when there is no clipboard", long, async ({ lab, page }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
   await arrange(lab);
   await lab.share("copy-embed");
@@ -64,7 +64,7 @@ test("a saved file opens at its saved event, or at the start if it has none", as
   await expect(page.locator("[data-notice]")).toContainText("should open at event 1000000000");
 });
 
-test("a run can be saved as a Rust test that contains the whole run", async ({ lab, page }) => {
+test("a run can be saved as a Rust test that contains the whole run", long, async ({ lab, page }) => {
   await arrange(lab);
   const run = await download(page, () => lab.share("save"));
   const { fingerprint } = JSON.parse(run.bytes.toString()) as { fingerprint: string };
@@ -149,7 +149,7 @@ test("a clip records the stage only while the simulation runs, and can be played
   expect(live, "the recording has stopped").toEqual(["ended"]);
 });
 
-test("a clip is empty if the simulation never ran", { tag: "@chromium" }, async ({ lab, page }) => {
+test("a clip is empty if the simulation never ran", { tag: ["@chromium", ...long.tag] }, async ({ lab, page }) => {
   await arrange(lab);
   await lab.share("save-clip");
   await expect(page.locator("[data-filming]")).toHaveAttribute("data-filming", "waits");
@@ -158,7 +158,7 @@ test("a clip is empty if the simulation never ran", { tag: "@chromium" }, async 
   await expect(page.locator("[data-filming]")).toHaveCount(0);
 });
 
-test("the clip command is unavailable if the browser cannot record", async ({ lab, page }) => {
+test("the clip command is unavailable if the browser cannot record", long, async ({ lab, page }) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, "MediaRecorder"));
   await arrange(lab);
   await lab.command("menu").click();

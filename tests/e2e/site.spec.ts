@@ -7,7 +7,7 @@ import { type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { chooseOption, expect, test, type Lab } from "./lab.ts";
+import { chooseOption, daily, expect, long, test, type Lab } from "./lab.ts";
 
 const PROGRAM = process.env.RAFTARIUM_PROGRAM ?? join(import.meta.dirname, "../../target/debug/raftarium");
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml", ".wasm": "application/wasm" };
@@ -75,7 +75,7 @@ for (const form of ["directory", "single file"] as const)
       await watchAndBreak(lab);
     });
 
-    test("the opening has its fonts, and leads into the tour", async ({ page }) => {
+    test("the opening has its fonts, and leads into the tour", daily(form === "single file"), async ({ page }) => {
       await page.goto(addresses[form]);
       await expect(page.locator(".opening-foot")).toBeVisible();
       const fonts = () => page.evaluate(() => [...document.fonts].filter(({ status }) => status === "loaded").map(({ family }) => family.replaceAll('"', "")));
@@ -85,13 +85,13 @@ for (const form of ["directory", "single file"] as const)
       await expect.poll(() => page.evaluate(() => location.href)).toContain(`${addresses[form]}#tour`);
     });
 
-    test("a card opens its run", async ({ page }) => {
+    test("a card opens its run", long, async ({ page }) => {
       await page.goto(`${addresses[form]}#gallery`);
       await page.locator('[data-card="stale-read"]').click();
       await expect(page.locator(".course")).toHaveAttribute("data-tour", "stale-read");
     });
 
-    test("a challenge can be solved", async ({ lab, page }) => {
+    test("a challenge can be solved", long, async ({ lab, page }) => {
       await page.goto(`${addresses[form]}#challenges`);
       await page.locator('[data-begin="elect-c"]').click();
       await expect(page.locator(".course-caption")).toContainText("Make C the leader");
@@ -100,7 +100,7 @@ for (const form of ["directory", "single file"] as const)
       await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
     });
 
-    test("the worker finds a run", async ({ lab, page }) => {
+    test("the worker finds a run", long, async ({ lab, page }) => {
       await page.goto(`${addresses[form]}?seed=7`);
       await expect(lab.nodes().first()).toBeVisible();
       await page.locator("body").press("/");

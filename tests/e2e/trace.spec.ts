@@ -1,6 +1,6 @@
 // The trace of a failed exam of `raftarium check`. late-append.trace has no panels of its own, and is never changed.
 import { readFileSync } from "node:fs";
-import { drop, expect, findingsInBothThemes, test, travel, type Lab } from "./lab.ts";
+import { daily, drop, expect, findingsInBothThemes, long, test, travel, type Lab } from "./lab.ts";
 
 const [OLD, TRACE] = ["late-append.trace", "late-vote.trace"].map((name) => readFileSync(new URL(name, import.meta.url), "utf8"));
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
@@ -9,7 +9,7 @@ const dialog = (lab: Lab) => lab.page.locator('[data-dialog="trace"]');
 const dropTrace = async (lab: Lab, content: string) => drop(await lab.open(), [{ name: "exam.trace", content }]);
 
 for (const [name, size] of Object.entries(SIZES))
-  test(`a dropped trace frames the mishandled message, and leads to its card and back (${name})`, async ({ lab, page }) => {
+  test(`a dropped trace frames the mishandled message, and leads to its card and back (${name})`, daily(name === "desk"), async ({ lab, page }) => {
     await page.setViewportSize(size);
     await dropTrace(lab, TRACE);
     await expect(dialog(lab).locator("[data-strip-panel]")).toHaveCount(3);
@@ -43,7 +43,7 @@ test("a trace of an earlier release shows its last steps, and blames none", asyn
   await expect(dialog(lab).locator("h3")).toHaveText("Our Raft with a related mistake");
 });
 
-test("the page opens the trace that `raftarium open` serves", async ({ lab, page }) => {
+test("the page opens the trace that `raftarium open` serves", long, async ({ lab, page }) => {
   await page.route(/\/live\/feed$/, (route) => route.fulfill({ body: OLD }));
   await page.goto("./?live=0123456789abcdef0123456789abcdef");
   await expect(dialog(lab)).toContainText("You had confirmed entry 3");
@@ -63,12 +63,12 @@ test("what a crashed program has printed is folded, and stays text", async ({ la
   await expect(page.locator("[data-injected], [data-card]")).toHaveCount(0);
 });
 
-test("a damaged trace gets a notice", async ({ lab, page }) => {
+test("a damaged trace gets a notice", long, async ({ lab, page }) => {
   await dropTrace(lab, TRACE.slice(0, 500));
   await expect(page.locator("[data-notice]")).toContainText("This trace is damaged");
 });
 
-test("if the cards cannot be loaded, a trace says so, and offers to try again", async ({ lab, page, complaints }) => {
+test("if the cards cannot be loaded, a trace says so, and offers to try again", long, async ({ lab, page, complaints }) => {
   complaints.expected = true;
   const cards = /cards-[0-9a-f]+\.txt/;
   await page.route(cards, async (route) => route.fulfill({ body: "" }));

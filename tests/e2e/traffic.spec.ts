@@ -2,7 +2,7 @@
 import { STEADY } from "./cluster.ts";
 import { download } from "./download.ts";
 import { countFrames, frameCost } from "./frames.ts";
-import { daily, drop, expect, remember, test, type Lab } from "./lab.ts";
+import { daily, drop, expect, long, remember, test, type Lab } from "./lab.ts";
 import { memory, MEMORY_MAX, watchMemory } from "./memory.ts";
 
 const SIZES = { desk: { width: 1440, height: 810 }, phone: { width: 390, height: 844 } };
@@ -30,7 +30,7 @@ async function openTraffic(lab: Lab, speed: string): Promise<{ leader: string; f
 const toggle = (lab: Lab, node: string) => lab.node(node).locator("[data-disc]").click();
 
 for (const [size, viewport] of Object.entries(SIZES)) {
-  test(`a stopped follower's row says how far it is behind, until it has caught up: ${size}`, daily(size === "phone"), async ({ lab, page }) => {
+  test(`a stopped follower's row says how far it is behind, until it has caught up: ${size}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     const { leader, follower } = await openTraffic(lab, "1/2");
     await expect(page.locator(".board .heading")).toHaveText(["log", "state"]);
@@ -65,7 +65,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   });
 }
 
-test("the board stands still under the pointer, and then follows the log again @chromium", async ({ lab, page }) => {
+test("the board stands still under the pointer, and then follows the log again @chromium", long, async ({ lab, page }) => {
   const { leader } = await openTraffic(lab, "1/2");
   const fold = page.locator(".board .index", { hasText: "≤" });
   await expect(fold).toBeVisible();
@@ -81,7 +81,7 @@ test("the board stands still under the pointer, and then follows the log again @
   await expect(fold).not.toHaveText(held);
 });
 
-test("the board slides after a growing log, rests while paused, and jumps with reduced motion @chromium", async ({ lab, page }) => {
+test("the board slides after a growing log, rests while paused, and jumps with reduced motion @chromium", long, async ({ lab, page }) => {
   await page.setViewportSize(SIZES.phone);
   /** Whether the columns are between two places just after their next move. */
   const slides = () =>
@@ -101,7 +101,7 @@ test("the board slides after a growing log, rests while paused, and jumps with r
   expect(await slides()).toBe(false);
 });
 
-test("an entry that is committed while its node is stopped is closed, but not filled", async ({ lab, page }) => {
+test("an entry that is committed while its node is stopped is closed, but not filled", long, async ({ lab, page }) => {
   await page.goto(`./#${STEADY}`);
   await expect(lab.committed("C")).toHaveCount(1);
   await lab.submit("set x 5", "A");
