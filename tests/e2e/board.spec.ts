@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign, SLACK } from "./boxes.ts";
 import { STEADY } from "./cluster.ts";
-import { drop, expect, long, test, type Lab } from "./lab.ts";
+import { drop, expect, type Lab, long, longVariant, test } from "./lab.ts";
 
 /** Opens three paused nodes, of which A leads, and sends commands to A. */
 async function send(lab: Lab, commands: string[]): Promise<void> {
@@ -126,7 +126,7 @@ function textsOutsideCells(cells: SVGGElement[], slack: number): string[] {
 }
 
 for (const nodes of [3, 11])
-  test(`a long log, long commands and a high term fit into the board: ${nodes} nodes`, long, async ({ lab, page }) => {
+  test(`a long log, long commands and a high term fit into the board: ${nodes} nodes`, longVariant(nodes === 11), async ({ lab, page }) => {
     const entries = nodes === 3 ? 1_000 : 100;
     await openExtremeRun(lab, nodes, entries, nodes === 3 ? 10_000 : 1_000);
     await expect(lab.entry("A", entries + 1)).toContainText(nodes === 3 ? /t10\d{3}$/ : "t1001");

@@ -1,5 +1,5 @@
 // Branches, comparing two of them, and runs stored in the browser.
-import { loadAfresh, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, type Lab, loadAfresh, long, longVariant, test } from "./lab.ts";
 
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 const dialog = (lab: Lab, name: string) => lab.page.locator(`[data-dialog="${name}"]`);
@@ -69,7 +69,7 @@ test("branches can be renamed, deleted and restored, and show how they differ", 
 });
 
 for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
-  test(`two branches can be compared side by side on one clock, at ${size.width}`, long, async ({ lab, page }) => {
+  test(`two branches can be compared side by side on one clock, at ${size.width}`, longVariant(size.width === 390), async ({ lab, page }) => {
     await page.setViewportSize(size);
     await grown(lab);
     await give(lab, "Compare", "compare");

@@ -1,6 +1,6 @@
 // The figures tab: charts that follow the run, jump to the measured event, and export as CSV.
 import { download } from "./download.ts";
-import { expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { expect, findings, findingsInBothThemes, type Lab, long, longVariant, test } from "./lab.ts";
 
 const NAMES = { election: "election", commit: "commit", messages: "messages a commit", bytes: "bytes a commit" } as const;
 type Name = keyof typeof NAMES;
@@ -91,7 +91,7 @@ test("axe finds no problems in the figures, next to the stage and in a phone's s
 });
 
 for (const lang of ["en", "de"]) {
-  test(`the tabs fit in one line, also on a phone: ${lang}`, long, async ({ page }) => {
+  test(`the tabs fit in one line, also on a phone: ${lang}`, longVariant(lang === "de"), async ({ page }) => {
     await page.goto(`./?lang=${lang}&seed=7f3a`);
     await expect(page.locator("[data-node]").first()).toBeVisible();
     const cramped = (row: string, button: string) =>

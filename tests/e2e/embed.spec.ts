@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { download } from "./download.ts";
-import { expect, findings, Lab, long, longAlone, test } from "./lab.ts";
+import { expect, findings, Lab, long, longAlone, longVariant, test } from "./lab.ts";
 import { LESSON, linkTo } from "./own-lesson.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
@@ -140,7 +140,7 @@ test("page keeps its keys from the browser while it is busy", long, async ({ lab
 
 for (const size of [{ width: 640, height: 400 }, { width: 320, height: 240 }]) {
   for (const controls of [1, 0]) {
-    test(`nothing overlaps in a frame of ${size.width} x ${size.height}, controls=${controls}`, long, async ({ lab, page }) => {
+    test(`nothing overlaps in a frame of ${size.width} x ${size.height}, controls=${controls}`, longVariant(size.width === 320 && controls === 1), async ({ lab, page }) => {
       await page.setViewportSize(size);
       await alone(lab, `seed=7&speed=1&autoplay=1&controls=${controls}`);
       await lab.leader();
@@ -178,7 +178,7 @@ for (const size of [{ width: 640, height: 400 }, { width: 320, height: 240 }]) {
 }
 
 for (const theme of ["light", "dark"] as const) {
-  test(`axe finds no accessibility problems in a frame: ${theme}`, long, async ({ lab, page }) => {
+  test(`axe finds no accessibility problems in a frame: ${theme}`, longVariant(theme === "dark"), async ({ lab, page }) => {
     for (const controls of [1, 0]) {
       await page.setViewportSize({ width: 640, height: 400 });
       await alone(lab, `seed=7&speed=1&autoplay=1&theme=${theme}&controls=${controls}`);

@@ -1,6 +1,6 @@
 // What a visitor sees while the program loads, and that a running page needs no network.
 import type { Page } from "@playwright/test";
-import { daily, expect, long, test } from "./lab.ts";
+import { expect, long, longVariant, test } from "./lab.ts";
 import { seeded } from "./seeded.ts";
 import { settle } from "./waits.ts";
 
@@ -35,7 +35,7 @@ for (let number = 0; number < 40; number++) {
   const random = seeded(number);
   const [width, height] = (KNOWN[number] ?? [320 * 8 ** random(), 360 * 4 ** random()]).map(Math.round);
   const language = number % 2 === 0 ? "en" : "de";
-  test(`nothing jumps when the program arrives: ${width}x${height}, ${language}`, daily(number < 2), async ({ lab, page }) => {
+  test(`nothing jumps when the program arrives: ${width}x${height}, ${language}`, number < 2 ? {} : longVariant(number < 10), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     const release = await holdProgram(page);
     await page.goto(`./?lang=${language}${number % 3 === 0 ? "#opening" : ""}`, { waitUntil: "domcontentloaded" });

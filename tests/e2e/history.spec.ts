@@ -1,14 +1,14 @@
 // A student asks how a table of logs could arise.
 import type { Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { expect, findingsInBothThemes, long, test, travel } from "./lab.ts";
+import { expect, findingsInBothThemes, long, longVariant, test, travel } from "./lab.ts";
 
 const answer = (page: Page, verdict: string) => page.locator(`[data-occurs="${verdict}"]`);
 const panels = (page: Page) => page.locator("[data-strip-panel]");
 const caption = (page: Page) => page.locator("[data-caption]");
 
 for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 }])
-  test(`the tour leads to the history of figure 7 at ${viewport.width} px`, long, async ({ lab, page }) => {
+  test(`the tour leads to the history of figure 7 at ${viewport.width} px`, longVariant(viewport.width > 400), async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize(viewport);
     await page.goto("./#tour/figure-7/safe");

@@ -1,5 +1,5 @@
 // What a newcomer does first, tested on the published page.
-import { expect, long, longAlone, test } from "./lab.ts";
+import { expect, long, longAlone, longVariant, test } from "./lab.ts";
 
 test("a leader is elected within 15 seconds of opening the page", longAlone, async ({ lab }) => {
   await lab.open();
@@ -121,7 +121,7 @@ test("space pauses and plays, but types a space in a focused field", long, async
 });
 
 for (const nodes of [1, 3, 11]) {
-  test(`a cluster of size ${nodes} opens and elects a leader`, long, async ({ lab, page }) => {
+  test(`a cluster of size ${nodes} opens and elects a leader`, longVariant(nodes === 1), async ({ lab, page }) => {
     await lab.open({ nodes, speed: "1" });
     await expect(lab.nodes()).toHaveCount(nodes);
     await expect(page.locator("[data-link]")).toHaveCount((nodes * (nodes - 1)) / 2);

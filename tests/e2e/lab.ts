@@ -354,6 +354,9 @@ const isFirefox = process.env.RAFTARIUM_ENGINE === "firefox";
 /** Options of a test that runs only with `--all`, because daily tests notice most of what it would find. */
 export const long = { tag: isFirefox ? [] : ["@long"] };
 
+/** The same for a test that exists for several sizes, languages or themes. Firefox runs only the main ones. */
+export const longVariant = (isMain: boolean) => (isMain ? long : daily(false));
+
 /** The same for a test that needs an idle machine. `@long` tests run in parallel, `@measure` tests one by one. */
 export const longAlone = { tag: isFirefox ? ["@alone"] : ["@measure"] };
 

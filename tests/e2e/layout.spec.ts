@@ -1,10 +1,10 @@
 // Layout: stages, notices, the legend and the inspector do not cover or cut off text.
 import { compare } from "./cards.ts";
-import { expect, long, test } from "./lab.ts";
+import { expect, longVariant, test } from "./lab.ts";
 
 for (const [width, height] of [[390, 844], [320, 568], [780, 493], [1280, 720]] as const)
   for (const resized of [false, true])
-    test(`two stages side by side do not overlap: ${width}x${height}${resized ? ", once the window has become so" : ""}`, long, async ({ lab, page }) => {
+    test(`two stages side by side do not overlap: ${width}x${height}${resized ? ", once the window has become so" : ""}`, longVariant(width === 390 && !resized), async ({ lab, page }) => {
       await page.setViewportSize(resized ? { width: 1280, height: 720 } : { width, height });
       await page.goto("./#gallery/figure-8");
       await compare(lab);
@@ -34,7 +34,7 @@ for (const [width, height] of [[390, 844], [320, 568], [780, 493], [1280, 720]] 
     });
 
 for (const [width, height] of [[1280, 720], [1920, 1080]] as const)
-  test(`notice covers no text or node on a desktop screen: ${width}x${height}`, long, async ({ lab, page }) => {
+  test(`notice covers no text or node on a desktop screen: ${width}x${height}`, longVariant(width === 1280), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();
@@ -55,7 +55,7 @@ for (const [width, height] of [[1280, 720], [1920, 1080]] as const)
 
 for (const [who, address] of [["on the first visit", "./?"], ["beside the logs", "./?seed=2a&"]] as const)
   for (const language of ["en", "de"])
-    test(`legend opened ${who} shows all its symbols without scrolling: ${language}`, long, async ({ lab, page }) => {
+    test(`legend opened ${who} shows all its symbols without scrolling: ${language}`, longVariant(language === "de" && who === "on the first visit"), async ({ lab, page }) => {
       await page.setViewportSize({ width: 1280, height: 720 });
       await page.goto(`${address}lang=${language}`);
       if (who === "on the first visit") await lab.leaveOpening();
@@ -92,7 +92,7 @@ for (const [who, address] of [["on the first visit", "./?"], ["beside the logs",
     });
 
 for (const language of ["en", "de"])
-  test(`values in the node inspector stay within their column: ${language}`, long, async ({ lab, page }) => {
+  test(`values in the node inspector stay within their column: ${language}`, longVariant(language === "de"), async ({ lab, page }) => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await page.goto(`./?seed=2a&speed=1&lang=${language}`);
     const leader = await lab.leader();
@@ -109,7 +109,7 @@ for (const language of ["en", "de"])
   });
 
 for (const [width, height] of [[1280, 720], [390, 844]] as const)
-  test(`a link's note covers nothing on the stage: ${width}x${height}`, long, async ({ page }) => {
+  test(`a link's note covers nothing on the stage: ${width}x${height}`, longVariant(width === 390), async ({ page }) => {
     await page.setViewportSize({ width, height });
     const note = Buffer.from("Watch which side commits. ".repeat(7)).toString("base64url");
     // Three nodes, just after a partition.

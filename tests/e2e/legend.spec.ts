@@ -1,5 +1,5 @@
 // The legend: it opens next to the stage wherever symbols appear, and draws them as they look there.
-import { loadAfresh, expect, findings, long, test, type Lab } from "./lab.ts";
+import { expect, findings, type Lab, loadAfresh, long, longVariant, test } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 const legend = (lab: Lab) => lab.page.locator("[data-legend]");
@@ -26,7 +26,7 @@ test("the legend draws symbols as the network and the board do, and adds no tab 
 });
 
 for (const [size, viewport] of Object.entries(SIZES))
-  test(`one click opens the legend next to the stage in lab, tour and challenge: ${size}`, long, async ({ lab, page }) => {
+  test(`one click opens the legend next to the stage in lab, tour and challenge: ${size}`, longVariant(size === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     for (const there of ["?seed=2a", "#tour/leader/waiting", "#challenge/figure-8"]) {
       await loadAfresh(page, `./${there}`);

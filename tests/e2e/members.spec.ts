@@ -1,7 +1,7 @@
 // Membership, leadership transfer, snapshots, reads and log entries, used as a person would.
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign } from "./boxes.ts";
-import { dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
+import { dragSlider, drop, expect, findings, findingsInBothThemes, type Lab, long, longVariant, test, threadTime } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
@@ -207,7 +207,7 @@ async function hides(lab: Lab, node: string): Promise<string[]> {
 }
 
 for (const nodes of [3, 5, 7])
-  test(`the action card of a node covers no node: ${nodes} nodes`, long, async ({ lab, page }) => {
+  test(`the action card of a node covers no node: ${nodes} nodes`, longVariant(nodes === 5), async ({ lab, page }) => {
     await lab.open({ seed: "2a", nodes, speed: "1" });
     await lab.leader();
     await lab.pauseAfter(400);

@@ -1,5 +1,5 @@
 // The page works in whatever order it is used: changes of place, keyboard focus, remembered runs. walk.spec.ts has the history.
-import { loadAfresh, editStorage, expect, long, test, type Lab } from "./lab.ts";
+import { editStorage, expect, type Lab, loadAfresh, long, longVariant, test } from "./lab.ts";
 import { letFramesPass, settle } from "./waits.ts";
 
 /** The page saves a second after a change. By this frame, it has had the chance to save the wrong run. */
@@ -176,7 +176,7 @@ test("an empty command field sends its example, and delete without a key gets a 
 });
 
 for (const [width, height] of [[1280, 720], [390, 844]] as const)
-  test(`the why button below the caption can be clicked where it is shown: ${width}x${height}`, long, async ({ lab, page }) => {
+  test(`the why button below the caption can be clicked where it is shown: ${width}x${height}`, longVariant(width === 390), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();

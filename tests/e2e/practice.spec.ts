@@ -1,6 +1,6 @@
 // A learner works through a round of practice.
 import type { Page } from "@playwright/test";
-import { expect, findingsInBothThemes, type Lab, long, test } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, long, longVariant, test } from "./lab.ts";
 import { crowding } from "./layout-faults.ts";
 
 const panel = (page: Page) => page.locator(".practice");
@@ -16,7 +16,7 @@ async function answer(lab: Lab): Promise<void> {
 }
 
 for (const [width, height, lang] of [[1366, 650, "en"], [390, 844, "de"], [390, 844, "en"], [1920, 1080, "en"], [320, 700, "de"], [667, 375, "de"], [844, 390, "en"]] as const)
-  test(`a round fits and ends with what went wrong: ${width}x${height}, ${lang}`, long, async ({ lab, page }) => {
+  test(`a round fits and ends with what went wrong: ${width}x${height}, ${lang}`, longVariant(width === 1366 || (width === 390 && lang === "de")), async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize({ width, height });
     await page.goto(`./?lang=${lang}#practice/2a`);

@@ -1,6 +1,6 @@
 // The tab Rules, as whole visits: from a rule's values to the run in which an edit of it fails.
 import type { Page } from "@playwright/test";
-import { expect, findingsInBothThemes, type Lab, loadAfresh, long, test, tripleClick } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, loadAfresh, long, longVariant, test, tripleClick } from "./lab.ts";
 
 const rule = (page: Page, name: string) => page.locator(`[data-rule="${name}"]`);
 const verdict = (page: Page) => page.locator("[data-verdict]");
@@ -17,7 +17,7 @@ async function type(lab: Lab, name: string, text: string): Promise<void> {
 }
 
 for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 }])
-  test(`from the bare address, the longest log loses a write at ${viewport.width} px`, long, async ({ lab, page }) => {
+  test(`from the bare address, the longest log loses a write at ${viewport.width} px`, longVariant(viewport.width > 400), async ({ lab, page }) => {
     test.slow();
     const look = async (step: string) => expect(await findingsInBothThemes(lab, (theme) => `rules-${viewport.width}-${step}-${theme}`)).toEqual([]);
     await page.setViewportSize(viewport);

@@ -3,7 +3,7 @@
 // The screenshots are in results/screens, which git ignores.
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign, SLACK } from "./boxes.ts";
-import { drop, expect, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { drop, expect, findingsInBothThemes, type Lab, long, longVariant, test } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 
@@ -31,7 +31,7 @@ async function look(lab: Lab, name: (theme: string) => string, nodes: number): P
 
 for (const nodes of [3, 5, 7, 9, 11]) {
   for (const [size, viewport] of Object.entries(SIZES)) {
-    test(`nothing overlaps: ${nodes} nodes, ${size}`, long, async ({ lab, page }) => {
+    test(`nothing overlaps: ${nodes} nodes, ${size}`, longVariant(nodes === 5 && size === "phone"), async ({ lab, page }) => {
       await page.setViewportSize(viewport);
       const name = (state: string) => (theme: string) => `${nodes}-${size}-${theme}-${state}`;
       await lab.open({ nodes, speed: "1" });

@@ -1,7 +1,7 @@
 // The strip, as whole visits: for the verdict about an edit, and as the summary of a run.
 import type { Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { expect, findingsInBothThemes, type Lab, long, test } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, long, longVariant, test } from "./lab.ts";
 
 const SEARCH = { timeout: 90_000 };
 const strip = (page: Page) => page.locator('[data-dialog="strip"]');
@@ -15,7 +15,7 @@ async function openFigure8(lab: Lab): Promise<void> {
 }
 
 for (const viewport of [{ width: 1366, height: 650 }, { width: 390, height: 844 }])
-  test(`figure 8 is a strip whose panels lead into the run at ${viewport.width} px`, long, async ({ lab, page }) => {
+  test(`figure 8 is a strip whose panels lead into the run at ${viewport.width} px`, longVariant(viewport.width > 400), async ({ lab, page }) => {
     test.slow();
     await page.setViewportSize(viewport);
     await openFigure8(lab);

@@ -2,7 +2,7 @@
 import { type Locator, type Page } from "@playwright/test";
 import { boxes, collisions } from "./boxes.ts";
 import { CHAPTERS } from "./chapters.ts";
-import { loadAfresh, drop, editStorage, expect, findings, long, tap, test, type Lab } from "./lab.ts";
+import { drop, editStorage, expect, findings, type Lab, loadAfresh, long, longVariant, tap, test } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 const PHONE = { width: 390, height: 844 };
@@ -163,7 +163,7 @@ async function nodePositions(page: Page): Promise<number[]> {
 }
 
 for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2], ["wall", { width: 1920, height: 1080 }, 2], ["phone", PHONE, 4]] as const) {
-  test(`every sentence of the tour fits on ${lines} lines: ${name}`, long, async ({ lab, page }) => {
+  test(`every sentence of the tour fits on ${lines} lines: ${name}`, longVariant(name !== "wall"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await at(lab, "tour/write/promise");
     const sentences = CHAPTERS.flatMap((chapter) => chapter.sentences);
@@ -179,7 +179,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     expect(long).toEqual([]);
   });
 
-  test(`the nodes and the middle button stay in place from stop to stop: ${name}`, long, async ({ lab, page }) => {
+  test(`the nodes and the middle button stay in place from stop to stop: ${name}`, longVariant(name === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ reducedMotion: "reduce" });
     await at(lab, "tour/elections/first");
@@ -203,7 +203,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await expect(page.locator('[data-form="submit"]:visible')).toHaveCount(0);
   });
 
-  test(`two majorities are drawn as loops that share a node: ${name}`, long, async ({ lab, page }) => {
+  test(`two majorities are drawn as loops that share a node: ${name}`, longVariant(name === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await at(lab, "tour/safety/winner");
     await expect(page.locator(".loop")).toHaveCount(2);

@@ -2,7 +2,7 @@
 import { STEADY } from "./cluster.ts";
 import { download } from "./download.ts";
 import { countFrames, frameCost } from "./frames.ts";
-import { daily, drop, expect, long, remember, test, type Lab } from "./lab.ts";
+import { daily, drop, expect, type Lab, long, longVariant, remember, test } from "./lab.ts";
 import { memory, MEMORY_MAX, watchMemory } from "./memory.ts";
 
 const SIZES = { desk: { width: 1440, height: 810 }, phone: { width: 390, height: 844 } };
@@ -30,7 +30,7 @@ async function openTraffic(lab: Lab, speed: string): Promise<{ leader: string; f
 const toggle = (lab: Lab, node: string) => lab.node(node).locator("[data-disc]").click();
 
 for (const [size, viewport] of Object.entries(SIZES)) {
-  test(`a stopped follower's row says how far it is behind, until it has caught up: ${size}`, long, async ({ lab, page }) => {
+  test(`a stopped follower's row says how far it is behind, until it has caught up: ${size}`, longVariant(size === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     const { leader, follower } = await openTraffic(lab, "1/2");
     await expect(page.locator(".board .heading")).toHaveText(["log", "state"]);
