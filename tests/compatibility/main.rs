@@ -7,5 +7,3 @@ mod decoders;
 mod figure_2;
 mod links;
 mod regressions;
-#[cfg(feature = "schema")]
-mod schema;

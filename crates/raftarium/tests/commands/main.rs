@@ -11,6 +11,7 @@ mod open;
 mod output;
 mod replay;
 mod scheduler_jobs;
+mod schema;
 mod search;
 mod simulate;
 mod site;

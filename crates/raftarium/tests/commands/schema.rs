@@ -15,7 +15,7 @@ struct Schema {
 
 impl Schema {
     fn read() -> Self {
-        let text = include_str!("../../crates/raft-sim/schemas/recording.schema.json");
+        let text = include_str!("../../../raft-sim/schemas/recording.schema.json");
         let (mut schemas, mut compiler) = (Schemas::new(), Compiler::new());
         let name = "urn:raftarium:recording:1";
         compiler
@@ -83,7 +83,7 @@ fn json_files(directory: &Path, found: &mut Vec<PathBuf>) {
 #[test]
 fn schema_accepts_every_recording_in_this_repository() {
     let schema = Schema::read();
-    let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
+    let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
     let mut files = Vec::new();
     for directory in ["crates", "tests", "tools", "web"] {
         json_files(&root.join(directory), &mut files);
@@ -122,7 +122,7 @@ fn schema_allows_only_integers_that_javascript_represents_exactly() {
             }
         }
     }
-    let schema = include_str!("../../crates/raft-sim/schemas/recording.schema.json");
+    let schema = include_str!("../../../raft-sim/schemas/recording.schema.json");
     check(&serde_json::from_str(schema).unwrap(), "");
 }
 
