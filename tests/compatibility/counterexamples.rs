@@ -78,7 +78,7 @@ fn stored_run_violates_expected_invariant_if_its_raft_rule_is_disabled() {
 /// them in the same order.
 #[test]
 fn every_way_to_replay_a_stored_run_gives_the_same_final_state() {
-    for (rule, recording) in sweep::sample(counterexamples()) {
+    for (rule, recording) in counterexamples() {
         let mut player = raft_sim::Player::new(&recording).expect("a valid recording");
         while player.step().unwrap_or_else(|error| panic!("{rule}: {error}")) {}
         assert_eq!(player.agrees(), Some(true), "{rule}, step by step");

@@ -81,7 +81,7 @@ fn replayed_web_links_have_their_stored_fingerprints() {
     let links = stored();
     assert!(links.len() >= 8);
     let mut corrected = Vec::new();
-    for (name, (link, lines)) in sweep::sample(links) {
+    for (name, (link, lines)) in links {
         let Link { recording, event } = &link;
         assert_eq!(
             Link::from_fragment(&link.to_fragment().unwrap()).unwrap(),
@@ -109,11 +109,7 @@ fn replayed_web_links_have_their_stored_fingerprints() {
             "{name}, after {event:?}"
         );
     }
-    let is_expected = |name: &String| LINKS_CHANGED_BY_FIXES.contains(&&name[..]);
-    assert!(corrected.iter().all(is_expected), "{corrected:?}");
-    if sweep::is_full() {
-        assert_eq!(corrected, LINKS_CHANGED_BY_FIXES);
-    }
+    assert_eq!(corrected, LINKS_CHANGED_BY_FIXES);
 }
 
 /// Shows that the corrected bug is the only reason why the run differs.

@@ -18,7 +18,7 @@ fn generated_runs_have_the_stored_fingerprints() {
         std::fs::write(FINGERPRINTS_PATH, String::from_iter(lines)).unwrap();
     }
     let saved = std::fs::read_to_string(FINGERPRINTS_PATH).unwrap();
-    for (number, stored) in sweep::sample((0..).zip(saved.lines())) {
+    for (number, stored) in (0..).zip(saved.lines()) {
         assert_eq!(stored, line(number), "a run has changed its course");
     }
     assert_eq!(saved.lines().count() as u64, KEPT);
@@ -42,7 +42,7 @@ fn replay_of_recording_read_from_text_has_same_fingerprint() {
 fn stored_recordings_cover_every_kind_of_action() {
     let mut seen: BTreeMap<String, u32> = BTreeMap::new();
     let mut mark = |what: String, times: u32| *seen.entry(what).or_default() += times;
-    for number in sweep::sample(100..KEPT) {
+    for number in 100..KEPT {
         let recording = reference_recording(number);
         let mut kinds: Vec<_> = recording
             .actions
@@ -76,12 +76,9 @@ fn stored_recordings_cover_every_kind_of_action() {
     for (what, times) in &seen {
         println!("{times:>4} {what}");
     }
-    let rare: Vec<_> = seen
-        .iter()
-        .filter(|(_, times)| **times < sweep::cases(24))
-        .collect();
+    let rare: Vec<_> = seen.iter().filter(|(_, times)| **times < 24).collect();
     assert!(rare.is_empty(), "{rare:?}");
-    assert!(seen.len() >= sweep::cases(36 + 5), "{}", seen.len());
+    assert!(seen.len() >= 36 + 5, "{}", seen.len());
 }
 
 fn kind_name(action: &Action) -> String {

@@ -14,17 +14,15 @@ fn memory_of_a_run_grows_far_more_slowly_than_its_writes() {
         pause: traffic::PAUSE,
     })
     .unwrap();
-    let [.., half, whole] = [10, 1_000, 5_000, 10_000, 20_000]
-        .map(sweep::cases)
-        .map(|writes| {
-            while run.cluster().machine(NodeId(1)).unwrap().get(traffic::KEY) < Some(writes) {
-                assert!(run.step_event() && run.end() < Instant(3_000_000_000));
-            }
-            println!("{writes} writes: {} KiB", MEMORY.current_usage() >> 10);
-            MEMORY.current_usage()
-        });
+    let [.., half, whole] = [10, 1_000, 5_000, 10_000, 20_000].map(|writes| {
+        while run.cluster().machine(NodeId(1)).unwrap().get(traffic::KEY) < Some(writes) {
+            assert!(run.step_event() && run.end() < Instant(3_000_000_000));
+        }
+        println!("{writes} writes: {} KiB", MEMORY.current_usage() >> 10);
+        MEMORY.current_usage()
+    });
     // Memory stops growing only after some thousand writes.
-    assert!(half < 48 << 20 && (whole < half * 3 / 2 || !sweep::is_full()));
+    assert!(half < 48 << 20 && whole < half * 3 / 2);
     assert_eq!(run.cluster().violations().count(), 0);
 
     // Thinning leaves no gap that would look like an outage.

@@ -2,11 +2,11 @@
 
 mod claims;
 mod judge;
+pub(crate) mod prepared;
 
 use super::*;
 use crate::actions::client;
 use crate::i18n::set_language;
-use crate::story::rules::prepared::PREPARED_EDITS;
 use judge::false_claims;
 use raft_sim::edits::{EditSearch, Expression, RuleName};
 use raft_sim::raft::{Change, Step};
@@ -109,13 +109,11 @@ fn judge_notices_a_wrong_sentence_and_a_wrong_picture() {
 }
 
 #[test]
-fn each_prepared_edit_needs_at_most_six_panels_and_frames_one() {
-    for edit in sweep::sample(PREPARED_EDITS) {
-        let Some(strip) = found(edit.rule, &edit.text(), 0, EditSearch::EVENTS) else {
-            continue;
-        };
+fn each_harmful_prepared_edit_needs_at_most_six_panels_and_frames_one() {
+    for (question, recording) in prepared::REFUTED.iter() {
+        let strip = Strip::of_harm(recording).expect(question);
         assert_true(&strip);
-        assert!(strip.panels.len() <= 6, "{}: {:#?}", edit.question, text(&strip));
+        assert!(strip.panels.len() <= 6, "{question}: {:#?}", text(&strip));
         assert_eq!(
             strip.panels.iter().filter(|panel| panel.frame.is_some()).count(),
             1
@@ -164,13 +162,13 @@ fn strips_of_scripted_edits_are_true() {
     let edits = scripted_edits();
     assert!(edits.len() >= 100, "{}", edits.len());
     let mut strips = 0;
-    for (seed, (rule, text)) in sweep::sample((0..).zip(edits)) {
+    for (seed, (rule, text)) in (0..).zip(edits) {
         if let Some(strip) = found(rule, &text, seed, 40_000) {
             assert_true(&strip);
             strips += 1;
         }
     }
-    assert!(strips >= sweep::cases(50), "{strips}");
+    assert!(strips >= 50, "{strips}");
 }
 
 #[test]

@@ -72,7 +72,7 @@ fn every_challenge_says_what_it_teaches_in_both_languages() {
 
 #[test]
 fn no_challenge_is_solved_without_moves() {
-    for challenge in sweep::sample(challenges()) {
+    for challenge in challenges() {
         let (mut referee, mut run) = Referee::open(challenge.clone()).expect("the challenge starts");
         let minute = run.cluster().now().plus(Micros::from_millis(60_000));
         assert_eq!(
@@ -127,9 +127,7 @@ fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
 #[test]
 fn challenge_to_leave_a_client_unanswered_needs_at_least_three_cuts() {
     assert_eq!(solved_by_cuts("silence", 1), None);
-    if sweep::is_full() {
-        assert_eq!(solved_by_cuts("silence", 2), None);
-    }
+    assert_eq!(solved_by_cuts("silence", 2), None);
     let found = solved_by_cuts("two-leaders", 1);
     assert!(found.is_some(), "the search itself works");
 }

@@ -37,7 +37,7 @@ fn tour_contains_every_chapter_file_in_order() {
 }
 
 #[test]
-fn every_chapter_can_be_played_with_twenty_seeds() {
+fn every_chapter_can_be_played_with_its_own_seed_and_others() {
     let mut stuck = Vec::new();
     for (name, chapter) in chapters() {
         for seed in sweep::sample(0..EXTRA_SEED_COUNT).chain([chapter.seed]) {

@@ -61,11 +61,7 @@ fn time_outs(
 fn challenge_to_split_the_vote_needs_at_least_two_timeouts() {
     let one = || time_outs(4, (0..50).step_by(5));
     assert_eq!(
-        solved(
-            "split-vote",
-            sweep::sample(one()).map(|attempt| vec![attempt]),
-            1_000
-        ),
+        solved("split-vote", one().map(|attempt| vec![attempt]), 1_000),
         None
     );
     let mut two = one().flat_map(|first| {
@@ -153,7 +149,7 @@ fn challenge_to_send_a_snapshot_needs_at_least_four_moves() {
             nodes(3).map(move |node| [(0, other.clone())].into_iter().chain(end(node, at)).collect())
         })
     });
-    assert_eq!(solved("by-snapshot", sweep::sample(three), 1_500), None);
+    assert_eq!(solved("by-snapshot", three, 1_500), None);
     let mut four = cuts(3).flat_map(|cut| {
         nodes(3).map(move |node| {
             let opening = [(0, cut.clone()), (0, submit(node))];
@@ -167,7 +163,7 @@ fn challenge_to_send_a_snapshot_needs_at_least_four_moves() {
 fn challenge_to_reach_term_9_needs_at_least_two_cuts() {
     let heal_times = [400, 1_000, 1_600, 2_500, 4_000];
     let one = cuts(5).flat_map(|cut| heal_times.map(|at| vec![(0, cut.clone()), (at, Action::MendAll)]));
-    assert_eq!(solved("term-nine", sweep::sample(one), 1_000), None);
+    assert_eq!(solved("term-nine", one, 1_000), None);
     let both = |a, b| {
         (
             0,

@@ -289,6 +289,6 @@ mod tests {
             assert_eq!(events, replayed(goal, numbers.clone(), length), "{goal}");
             found += events.len();
         }
-        assert!(found > sweep::cases(10), "{found} events say little");
+        assert!(found as u64 > 2 * numbers.end, "{found} events say little");
     }
 }

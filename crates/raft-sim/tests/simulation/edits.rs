@@ -139,7 +139,7 @@ fn assert_harm_is_real(finding: &Finding) {
 }
 
 fn assert_verdicts(edits: &[Edit], is_unsafe: Option<bool>, seed: u64, budget: u64) {
-    for edit in sweep::sample(edits) {
+    for edit in edits {
         let search = search(*edit, seed, budget);
         assert_eq!(
             search.finding().map(|found| found.harm.is_unsafe()),
@@ -195,7 +195,7 @@ fn later_round_ignores_stuck_runs() {
 
 #[test]
 fn run_of_a_switch_ends_at_a_harm_that_needs_the_switch() {
-    for name in sweep::sample(["vote_is_persisted", "vote_checks_log"]) {
+    for name in ["vote_is_persisted", "vote_checks_log"] {
         let switch = Mutant::named(name).unwrap();
         let mut search = SwitchSearch::new(&[switch], 0, SwitchSearch::EVENTS);
         while search.recording().is_none() && search.step() {}

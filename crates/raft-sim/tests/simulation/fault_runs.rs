@@ -28,18 +28,14 @@ fn cluster_keeps_all_invariants_and_recovers_from_faults() {
 #[test]
 fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
     let mut tally = FaultRunSummary::default();
-    for number in
-        sweep::sample((0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100))
-    {
+    for number in (0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100) {
         let run = swarm(number, |_| {});
         assert_eq!(run.failures(), [], "storm {number}");
         tally.count(&run);
     }
     let missed: Vec<_> = tally.missed().map(CoverageMark::name).collect();
-    if sweep::is_full() {
-        assert_eq!(missed, [""; 0]);
-        assert_eq!(tally.outcome(), FaultRunOutcome::Held);
-    }
+    assert_eq!(missed, [""; 0]);
+    assert_eq!(tally.outcome(), FaultRunOutcome::Held);
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn compare(terms: &[u16], entries: usize, is_wanted: impl Fn(&Logs) -> bool) -> 
     let all = enumeration::tables(terms, entries).into_iter().filter(is_wanted);
     let valid = all.filter_map(|logs| Some((Table::from_address(&address(&logs, terms)).ok()?, logs)));
     let mut counts = [0; 3];
-    for (table, logs) in sweep::sample(valid) {
+    for (table, logs) in valid {
         let kind = answer(&table);
         assert!(kind != YES || by_paper.contains(&logs), "wrong yes:\n{table}");
         assert!(kind != NO || !with_crashes.contains(&logs), "wrong no:\n{table}");
@@ -122,7 +122,7 @@ fn no_says_exactly_when_one_more_election_would_do() {
     let later = enumeration::reachable(&[5; 3], 4, Model::Paper);
     let much_later = enumeration::reachable(&[6; 3], 3, Model::LostWrites);
     let mut counts = [0; 2];
-    for logs in sweep::sample(enumeration::tables(&[4; 3], 3)) {
+    for logs in enumeration::tables(&[4; 3], 3) {
         if let Ok(table) = Table::from_address(&address(&logs, &[4; 3]))
             && let Occurs::No(reason) = given::occurs(&table)
         {

@@ -24,21 +24,18 @@ fn seen(number: u64, change: impl FnOnce(&mut Settings)) -> History {
 
 #[test]
 fn fault_runs_are_linearizable() {
-    let mut requests = 0;
+    let (mut runs, mut requests) = (0, 0);
     for number in sweep::sample(0..60) {
         // Without sessions, a retried command may be applied twice.
         let history = seen(number, |settings| settings.client.sessions = true);
-        requests += history.len();
+        (runs, requests) = (runs + 1, requests + history.len());
         assert_eq!(
             check(&history, BUDGET),
             LinearizabilityOutcome::Held,
             "storm {number}"
         );
     }
-    assert!(
-        requests > sweep::cases(2_000),
-        "only {requests} requests say little"
-    );
+    assert!(requests > 34 * runs, "only {requests} requests say little");
 }
 
 #[test]

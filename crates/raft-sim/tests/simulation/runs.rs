@@ -104,7 +104,7 @@ proptest! {
 #[test]
 fn generated_runs_contain_enough_faults() {
     let mut marks = std::collections::BTreeMap::<&str, u32>::new();
-    for number in sweep::sample(0..100) {
+    for number in 0..100 {
         let run = raft_sim::generate::run(number);
         let timeline = run.timeline();
         let journal = run.cluster().journal();
@@ -162,8 +162,5 @@ fn generated_runs_contain_enough_faults() {
         }
     }
     println!("{marks:?}");
-    assert!(marks["a leader"] > 0);
-    if sweep::is_full() {
-        assert!(marks.values().all(|count| *count >= 5), "too seldom: {marks:?}");
-    }
+    assert!(marks.values().all(|count| *count >= 5), "too seldom: {marks:?}");
 }

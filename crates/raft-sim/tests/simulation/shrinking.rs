@@ -41,7 +41,7 @@ fn search_finds_every_common_situation() {
     // Rare situations are skipped: figure 8 needs a crash at the right moment, and a session expires only
     // when too many others are opened.
     let rare = |goal: &Goal| goal.is_invariant() || matches!(goal, Goal::Overwritten | Goal::SessionExpired);
-    for goal in sweep::sample(Goal::SITUATIONS.into_iter().filter(|goal| !rare(goal))) {
+    for goal in Goal::SITUATIONS.into_iter().filter(|goal| !rare(goal)) {
         let Some(found) = find(Search::new(goal, 0..60, HALF_A_MINUTE), u64::MAX) else {
             panic!("no {goal} in 60 storms");
         };

@@ -324,8 +324,10 @@ impl Run {
 /// After every input, the harness compares the outputs of the node and its copies.
 #[test]
 fn copied_nodes_produce_the_same_outputs_in_random_schedules() {
+    // In fewer runs, no node is copied while it sends a snapshot.
+    let cases = sweep::cases(200).max(50);
     let config = ProptestConfig {
-        cases: sweep::cases(200),
+        cases,
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -366,9 +368,10 @@ fn copied_nodes_produce_the_same_outputs_in_random_schedules() {
         total.joint,
         total.commands,
     ];
-    if sweep::is_full() {
-        assert!(situations.iter().all(|copies| *copies > 10), "{total:?}");
-    }
+    assert!(
+        situations.iter().all(|copies| *copies * 20 > cases as usize),
+        "{total:?}"
+    );
 }
 
 /// Returns a cluster whose leader N1 has loaded entries for N3, but not sent them yet. Also returns a
@@ -522,7 +525,7 @@ fn decoding_damaged_node_state_never_panics() {
         }
     }
     assert!(
-        refused > sweep::cases(1_000) && used > sweep::cases(100),
+        refused * 10 > used && used * 10 > refused,
         "{refused} refused, {used} used"
     );
 }

@@ -248,8 +248,9 @@ const SETTINGS: [fn(&mut Config); 3] = [
 /// internal invariants after each input.
 #[test]
 fn random_messages_never_cause_panic_or_change_committed_entries() {
+    let cases = sweep::cases(1_500);
     let config = ProptestConfig {
-        cases: sweep::cases(1_500),
+        cases,
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -280,7 +281,7 @@ fn random_messages_never_cause_panic_or_change_committed_entries() {
     });
     result.unwrap();
     assert!(
-        runs_with_commits.get() > sweep::cases(100),
+        runs_with_commits.get() > cases / 15,
         "more runs should commit entries, or the test checks nothing: {runs_with_commits:?}"
     );
 }

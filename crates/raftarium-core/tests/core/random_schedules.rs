@@ -374,7 +374,8 @@ fn runner(cases: u32) -> TestRunner {
 fn random_schedules_break_no_invariant_and_every_cluster_recovers() {
     let total = RefCell::new(Coverage::default());
     let strategy = (3..=5_u32, 0..SETTINGS.len(), steps());
-    let result = runner(sweep::cases(500)).run(&strategy, |(nodes, settings, steps)| {
+    let cases = sweep::cases(500);
+    let result = runner(cases).run(&strategy, |(nodes, settings, steps)| {
         let mut run = Run::of(nodes, SETTINGS[settings]);
         for step in steps {
             run.run(step).map_err(TestCaseError::fail)?;
@@ -385,15 +386,19 @@ fn random_schedules_break_no_invariant_and_every_cluster_recovers() {
     });
     result.unwrap();
     let total = total.into_inner();
-    if sweep::is_full() {
-        assert!(total.elections > 800 && total.committed > 2_000, "{total:?}");
-        assert!(total.superseded > 20 && total.truncations > 50, "{total:?}");
-        assert!(
-            total.crashes_with_lost_writes > 400 && total.steps_with_two_leaders > 100,
-            "{total:?}"
-        );
-        assert!(total.forwarded > 40 && total.not_taken > 10, "{total:?}");
-        assert!(total.loads > 50, "{total:?}");
+    // How often each situation has occurred, and how often it must occur in 100 schedules.
+    for (count, per_100) in [
+        (total.elections, 160),
+        (total.committed, 400),
+        (total.superseded, 4),
+        (total.truncations, 10),
+        (total.crashes_with_lost_writes, 80),
+        (total.steps_with_two_leaders, 20),
+        (total.forwarded, 8),
+        (total.not_taken, 2),
+        (total.loads, 10),
+    ] {
+        assert!(100 * count > per_100 * cases as usize, "{total:?}");
     }
 }
 

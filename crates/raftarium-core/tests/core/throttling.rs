@@ -44,8 +44,9 @@ fn count_uncommitted_bytes(cluster: &Cluster, node: NodeId) -> u64 {
 /// they would add up until the leader refused all commands.
 #[test]
 fn uncommitted_bytes_always_equal_size_of_uncommitted_commands() {
+    let cases = sweep::cases(300);
     let config = ProptestConfig {
-        cases: sweep::cases(300),
+        cases,
         failure_persistence: None,
         ..ProptestConfig::default()
     };
@@ -101,7 +102,7 @@ fn uncommitted_bytes_always_equal_size_of_uncommitted_commands() {
     });
     result.unwrap();
     assert!(
-        throttled.get() > sweep::cases(60),
+        throttled.get() > cases / 5,
         "the runs should reach the limit often: {throttled:?}"
     );
 }

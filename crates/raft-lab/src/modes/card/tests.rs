@@ -205,7 +205,7 @@ fn stage_shows_no_damage_until_the_bet_is_decided_and_then_for_one_more_step() {
 fn released_addresses_of_steps_still_open_them() {
     for (names, steps) in RELEASED_STEPS {
         for card in names.split(' ').map(named) {
-            for step in sweep::sample(steps.split(' ').chain(["rule", "rule-on"])) {
+            for step in steps.split(' ').chain(["rule", "rule-on"]) {
                 let lab = opened(&card, card.step(step).unwrap_or(0));
                 assert_eq!(guide(&lab).stop().name, step, "{}", card.name);
             }

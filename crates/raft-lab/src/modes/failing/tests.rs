@@ -9,7 +9,10 @@ use raft_sim::{Instant, Micros, Settings};
 
 #[test]
 fn page_causes_each_fault_and_heals_it_before_the_next() {
-    for (seed, nodes) in sweep::sample((0..).zip([5, 3, 4, 6, 7].repeat(2))) {
+    for (seed, nodes) in (0..)
+        .zip([5, 3, 4, 6, 7])
+        .flat_map(|(first, nodes)| sweep::sample((first..10).step_by(5)).map(move |seed| (seed, nodes)))
+    {
         let settings = Settings {
             nodes,
             ..default_run::settings()

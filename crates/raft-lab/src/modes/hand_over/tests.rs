@@ -30,13 +30,13 @@ fn for_each_place(mut visit: impl FnMut(&str, Lab)) {
     };
     for number in 0..TOUR.len() {
         let chapter = tour::chapter(number).unwrap();
-        for (index, stop) in sweep::sample(chapter.stops.iter().enumerate()) {
+        for (index, stop) in chapter.stops.iter().enumerate() {
             step(format!("{}/{}", chapter.name, stop.name), &|lab| {
                 lab.begin_chapter(chapter.clone(), Some(number), index);
             });
         }
     }
-    for card in sweep::sample(cards()) {
+    for card in cards() {
         let mut first = lab(1);
         first.begin_card(card.clone(), 0);
         for index in 0..first.modes().chapter().unwrap().guide().chapter().stops.len() {
@@ -45,7 +45,7 @@ fn for_each_place(mut visit: impl FnMut(&str, Lab)) {
             });
         }
     }
-    for number in sweep::sample(0..CHALLENGES.len()) {
+    for number in 0..CHALLENGES.len() {
         let challenge = challenge::built_in(number).unwrap();
         step(challenge.name.clone(), &|lab| {
             lab.begin_challenge(challenge.clone(), Some(number));
@@ -112,10 +112,7 @@ fn wrong_places(leave: fn(&mut Lab)) -> (Vec<String>, usize) {
 #[test]
 fn majority_elects_a_leader_as_quickly_as_in_the_lab_after_any_step() {
     let (wrong, tried) = wrong_places(Lab::open_in_lab);
-    assert!(
-        tried > sweep::cases(200) && wrong.is_empty(),
-        "{tried} tried: {wrong:#?}"
-    );
+    assert!(tried > 200 && wrong.is_empty(), "{tried} tried: {wrong:#?}");
 }
 
 #[test]

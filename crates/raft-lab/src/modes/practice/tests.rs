@@ -85,11 +85,8 @@ fn assert_no_strategy_passes(scores: Vec<(usize, usize)>) {
 
 #[test]
 fn marks_agree_with_the_judge_and_no_simple_strategy_passes() {
-    let scores = check_rounds(sweep::cases(25));
-    // In a few questions, a strategy can be lucky.
-    if sweep::is_full() {
-        assert_no_strategy_passes(scores);
-    }
+    // In fewer questions, a strategy can be lucky.
+    assert_no_strategy_passes(check_rounds(25));
 }
 
 #[test]

@@ -6,6 +6,7 @@ use crate::actions::rules::{edits_to_test, rewrite, set_switch};
 use crate::conditions::deviations::Deviations;
 use crate::playback::clock::Speed;
 use crate::story::rules::prepared::PREPARED_EDITS;
+use crate::strip::tests::prepared::REFUTED;
 use raft_sim::edits::{EditSearch, Expression, RuleName};
 use raft_sim::mutants::Mutant;
 use raft_sim::{NodeId, Settings};
@@ -100,15 +101,9 @@ fn edit_in_a_harmed_run_or_beside_a_switch_starts_anew() {
 }
 
 #[test]
-#[ignore = "needs a minute"]
-fn run_of_each_prepared_edit_ends_with_its_verdict_within_two_minutes() {
-    for edit in PREPARED_EDITS {
-        let Some(strip) = found(
-            &Expression::parse(edit.rule, &edit.text()).unwrap(),
-            EditSearch::EVENTS,
-        ) else {
-            continue;
-        };
+fn run_of_each_harmful_prepared_edit_ends_with_its_verdict_within_two_minutes() {
+    for (question, recording) in REFUTED.iter() {
+        let strip = Strip::of_harm(recording).expect(question);
         let (stops, seconds) = watch(&mut lab_with(&strip));
         assert!(
             stops.last().unwrap().says.starts_with("Your Raft") && seconds <= 120,

@@ -12,7 +12,8 @@ use crate::story::caption::Caption;
 use crate::story::feed::Feed;
 use crate::story::rules::prepared::{PREPARED_EDITS, PreparedEdit};
 use crate::story::why::{Question, Why};
-use raft_sim::edits::{EditSearch, Expression, RuleName};
+use crate::strip::tests::prepared::REFUTED;
+use raft_sim::edits::{Expression, RuleName};
 use raft_sim::mutants::Mutant;
 use raft_sim::{Index, Observed, Recording, Run, Settings};
 
@@ -106,22 +107,9 @@ fn captions_are_true_in_visits_with_an_edit_or_a_switch() {
 
 #[test]
 fn captions_are_true_in_the_runs_that_refute_the_prepared_edits() {
-    // In the first, a committed entry is overwritten. In the second, a write survives the commit of another in its place.
-    let is_taken = |edit: &&PreparedEdit| {
-        sweep::is_full()
-            || ["older terms", "longest log"]
-                .iter()
-                .any(|words| edit.question.contains(words))
-    };
     let mut tally = Tally::default();
-    for edit in PREPARED_EDITS.iter().filter(is_taken) {
-        let mut search = EditSearch::new(&[expression(edit)], 0, EditSearch::EVENTS);
-        while search.step() {}
-        // Some prepared edits are harmless.
-        assert!(sweep::is_full() || search.finding().is_some());
-        if let Some(finding) = search.finding() {
-            tally.add(edit.question.now(), replay(&finding.recording));
-        }
+    for (question, recording) in REFUTED.iter() {
+        tally.add(question, replay(recording));
     }
     tally.assert_empty();
 }

@@ -57,7 +57,7 @@ fn lab_watching(table: &Table) -> Lab {
 #[test]
 fn panels_tell_what_the_events_of_their_run_say() {
     let mut said = String::new();
-    for table in sweep::sample(tables(600)) {
+    for table in tables(600) {
         let strip = Strip::of_table(&table);
         let Some(recording) = strip.recording() else {
             continue;
@@ -149,14 +149,14 @@ fn panels_tell_what_the_events_of_their_run_say() {
         "up to entry",
         "had no leader",
     ] {
-        assert!(said.contains(words) || !sweep::is_full(), "{words}");
+        assert!(said.contains(words), "{words}");
     }
 }
 
 #[test]
 fn watching_waits_at_each_panel_and_has_true_captions_in_between() {
     let mut findings = Vec::new();
-    for table in sweep::sample(tables(40)).filter(|table| table.rows().len() > 1) {
+    for table in tables(sweep::cases(40)).filter(|table| table.rows().len() > 1) {
         let (strip, mut lab) = (Strip::of_table(&table), lab_watching(&table));
         for panel in strip.panels.iter().filter(|_| strip.recording().is_some()) {
             lab.play(true);
@@ -243,7 +243,7 @@ fn part_of_a_cluster_gets_the_history_of_a_larger_one() {
 #[test]
 fn larger_cluster_is_the_smallest_one_and_has_a_run_to_the_same_logs() {
     let mut found = 0;
-    for table in sweep::sample(tables(600)) {
+    for table in tables(600) {
         let strip = Strip::of_table(&table);
         let Some(Verdict::No { larger, .. }) = strip.answer().map(|answer| &answer.verdict) else {
             continue;
@@ -264,7 +264,7 @@ fn larger_cluster_is_the_smallest_one_and_has_a_run_to_the_same_logs() {
         assert!(!matches!(given::occurs(&smaller), Occurs::Yes(_)), "{table}");
         found += 1;
     }
-    assert!(found >= 10 || !sweep::is_full(), "{found}");
+    assert!(found >= 10, "{found}");
 }
 
 #[test]

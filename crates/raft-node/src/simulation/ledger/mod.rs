@@ -140,7 +140,7 @@ fn simulated_clusters_have_no_findings() {
         plan,
         workload: LedgerWorkload::new,
     };
-    batch.check(0..60);
+    batch.check(0..sweep::cases(60));
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn simulated_clusters_have_no_findings() {
         plan: Plan::new,
         workload: |_| Store::new(),
     };
-    batch.check(0..60);
+    batch.check(0..sweep::cases(60));
 }
 
 #[test]

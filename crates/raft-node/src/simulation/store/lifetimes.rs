@@ -193,7 +193,7 @@ fn simulated_clusters_end_no_key_early() {
             ..Store::new()
         },
     };
-    batch.check(0..40);
+    batch.check(0..sweep::cases(40));
 }
 
 /// Runs a script on three nodes that have recovered, without other clients.

@@ -424,7 +424,7 @@ mod tests {
     /// that it was merged with.
     fn assert_merged_machines_react_identically(scope: Scope, every: usize) {
         let mut explorer = Explorer::new(scope, Rules::ALL);
-        while explorer.report().looked_at < sweep::cases(20_000) && !explorer.advance(1_000) {}
+        while explorer.report().looked_at < 20_000 && !explorer.advance(1_000) {}
         let table = &explorer.table;
         let mut compared = 0;
         for (id, duplicate) in table.merged.iter().step_by(every) {
@@ -440,10 +440,7 @@ mod tests {
                 compared += 1;
             }
         }
-        assert!(
-            compared > sweep::cases(1_000),
-            "{compared} comparisons say little"
-        );
+        assert!(compared > 1_000, "{compared} comparisons say little");
     }
 
     /// If the hash omitted a field of the state, machines that behave differently would be merged.

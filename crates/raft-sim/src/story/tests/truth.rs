@@ -280,7 +280,7 @@ fn event_reasons_are_true_in_stored_runs_with_disabled_rules() {
     ]
     .concat();
     assert!(runs.len() > 90, "{}", runs.len());
-    for (name, recording) in sweep::sample(&runs) {
+    for (name, recording) in &runs {
         play(&mut report, name, recording);
     }
     report.assert_true();

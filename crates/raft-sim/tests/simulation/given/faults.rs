@@ -94,7 +94,8 @@ pub(super) fn check_tables_of_fault_run(seed: u64) -> usize {
 
 #[test]
 fn logs_of_fault_runs_are_never_called_impossible() {
-    assert!(sweep::sample(0..40).map(check_tables_of_fault_run).sum::<usize>() > sweep::cases(1_000));
+    let tables = Vec::from_iter(sweep::sample(0..40).map(check_tables_of_fault_run));
+    assert!(tables.iter().sum::<usize>() > 25 * tables.len(), "{tables:?}");
 }
 
 #[test]

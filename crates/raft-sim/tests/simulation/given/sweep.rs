@@ -88,21 +88,19 @@ fn sweep(tables: u64) {
         coverage.snapshot_installed += has(|what| matches!(what, EventKind::Installed { .. }));
     }
     println!("{coverage:?}");
-    if ::sweep::is_full() {
-        assert!(coverage.with_safe_entry.min(coverage.write_answered) > tables / 4);
-        assert!(coverage.misleading.min(coverage.snapshot_installed) > tables / 20);
-        assert!(coverage.crashes[2] + coverage.crashes[3] > tables / 50);
-    }
+    assert!(coverage.with_safe_entry.min(coverage.write_answered) > tables / 4);
+    assert!(coverage.misleading.min(coverage.snapshot_installed) > tables / 20);
+    assert!(coverage.crashes[2] + coverage.crashes[3] > tables / 50);
 }
 
 #[test]
 fn answers_agree_with_brute_force_for_a_sample() {
-    sweep(::sweep::cases(150));
+    sweep(150);
 }
 
 #[test]
 fn doomed_entries_agree_with_brute_force() {
-    let (tables, mut with_doomed) = (::sweep::cases(1000), 0);
+    let (tables, mut with_doomed) = (1_000, 0);
     for seed in 0..tables {
         let mut rng = Rng(seed);
         let nodes = [1, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 5, 6, 7][rng.below(16)];
@@ -114,7 +112,7 @@ fn doomed_entries_agree_with_brute_force() {
         assert_eq!(doomed, Vec::from_iter(expected), "{table}");
         with_doomed += u64::from(!doomed.is_empty());
     }
-    assert!(!::sweep::is_full() || with_doomed > tables / 10, "{with_doomed}");
+    assert!(with_doomed > tables / 10, "{with_doomed}");
 }
 
 #[test]

@@ -20,9 +20,7 @@ fn any_gesture_gets_a_true_answer() {
         |seed| seed..seed + 1,
     );
     let mut tally = Tally::default();
-    let rare = RARE_VISITS
-        .into_iter()
-        .filter(|_| only.is_none() && sweep::is_full());
+    let rare = RARE_VISITS.into_iter().filter(|_| only.is_none());
     for seed in seeds.chain(rare) {
         let mut visit = Visit::new(seed, only.is_some());
         visit.tries_all = true;

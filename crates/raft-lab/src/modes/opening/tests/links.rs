@@ -92,7 +92,8 @@ fn crowns(lab: &Lab) -> usize {
 
 #[test]
 fn follower_behind_a_cut_link_is_refused_and_catches_up() {
-    for (moment, (a, b)) in sweep::sample((0..).zip(links().repeat(4))) {
+    let rounds = usize::from(sweep::cases(4_u8));
+    for (moment, (a, b)) in (0..).zip(links().repeat(rounds)) {
         let mut visit = Visit::at(moment);
         let leader = visit.leader().unwrap();
         visit.act(|lab| lab.toggle_link(a, b));
@@ -142,7 +143,7 @@ fn split_shows_two_leaders_and_then_the_struck_write() {
 #[test]
 fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() {
     let (mut late_commits, mut stalls) = (0, 0);
-    for millis in (0..200).step_by(if sweep::is_full() { 10 } else { 60 }) {
+    for millis in (0..200).step_by(10) {
         let mut visit = Visit::at(millis / 10);
         // Without a second client, so that the routine writes go on.
         let groups = vec![crate::conditions::split::first_side(visit.lab.cluster())];
@@ -167,7 +168,7 @@ fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() 
         stalls += u32::from(is_told(&visit.lab));
     }
     assert!(
-        late_commits > 0 && (stalls > 0 || !sweep::is_full()),
+        late_commits > 0 && stalls > 0,
         "{late_commits} late commits, {stalls} stalls"
     );
 }
@@ -187,7 +188,8 @@ fn follower_behind_a_cut_link_takes_over_once_if_nobody_writes() {
 #[test]
 fn stuck_or_restless_cluster_is_told_and_cured() {
     let mut verdicts = std::collections::BTreeMap::<String, u32>::new();
-    for seed in sweep::sample(0..50) {
+    // The first two lead to the troubles that have a cure.
+    for seed in [1, 8].into_iter().chain(sweep::sample(0..50)) {
         let mut visit = Visit::at(seed % 10);
         let is_cut = |(number, _): &(u64, _)| mix(seed, *number) % 100 < 55;
         let cuts = (0..)
@@ -225,10 +227,8 @@ fn stuck_or_restless_cluster_is_told_and_cured() {
         assert!(visit.lab.caption().is_routine, "seed {seed}");
     }
     println!("verdicts: {verdicts:#?}");
-    if sweep::is_full() {
-        for words in ["keeps changing, then works", "will not step down, then works"] {
-            assert!(verdicts.contains_key(words), "{words}");
-        }
+    for words in ["keeps changing, then works", "will not step down, then works"] {
+        assert!(verdicts.contains_key(words), "{words}");
     }
 }
 

@@ -98,8 +98,8 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
     let mut seed: u64 = 41;
     let cases = actions()
         .into_iter()
-        .flat_map(|action| std::iter::repeat_n(action, START_TIMES_PER_ACTION));
-    for action in sweep::sample(cases) {
+        .flat_map(|action| std::iter::repeat_n(action, sweep::cases(START_TIMES_PER_ACTION)));
+    for action in cases {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         visit(&action, Instant(140_000 + (seed >> 33) % 520_000), &mut findings);
     }
