@@ -36,6 +36,9 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
+        with:
+          # Without the last release, `.ci/run` would lint the benchmarks even if they have not changed.
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 22

@@ -19,5 +19,5 @@ pub(crate) fn run() -> Result<()> {
         let build = cmd!("cargo build --package {package} {kind} --target {WASM_TARGET} --profile {profile}");
         build.envs(page::without_local_paths()?).run()?;
     }
-    test::lint_benchmarks()
+    Ok(())
 }

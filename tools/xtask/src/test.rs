@@ -13,8 +13,8 @@ use crate::flags::Test;
 use crate::shell::{sh, target};
 use crate::tools::prerequisites::{Prerequisite, require};
 use output::names_failed_test;
+pub(crate) use stages::install_tools;
 use stages::{CHECK_STAGES, LINTS, TIERS};
-pub(crate) use stages::{install_tools, lint_benchmarks};
 
 /// A name, the work, what it needs from the system, and what it shows.
 type Stage = (
@@ -26,7 +26,7 @@ type Stage = (
 
 const OTHER_TESTS: &str = "These tests cover the main job, with a few cases of each sweep. The others:
   cargo test                 every native test, also those of the checker and the nodes
-  cargo xtask test --rest    most of them with all cases, then real clients and the published page";
+  cargo xtask test --rest    all cases of the checks of safety, then nodes, real clients and the published page";
 
 pub(crate) fn run(flags: &Test) -> Result<()> {
     if flags.list {
@@ -64,6 +64,7 @@ fn choose(flags: &Test) -> Result<Vec<Stage>> {
             "wasm-sim" | "wasm-web" => "wasm",
             "unsplit" => "dist",
             "nodes" => "native",
+            "core-sweeps" => "safety",
             "lab-sweeps" => "sweeps",
             "tables" | "mutants" | "planted" => "ignored",
             name => name,
@@ -179,6 +180,15 @@ mod tests {
         );
         all.sort_unstable();
         assert!(all.is_sorted_by(|one, next| one < next));
+        Ok(())
+    }
+
+    #[test]
+    fn weekly_workflow_runs_every_long_stage() -> Result<()> {
+        let workflow = sh().read_file(".github/workflows/weekly.yml")?.replace('\n', " ");
+        for (name, ..) in TIERS[3].1 {
+            assert!(workflow.contains(&format!("--only {name} ")), "{name}");
+        }
         Ok(())
     }
 

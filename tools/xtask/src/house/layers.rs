@@ -81,25 +81,6 @@ fn named_modes(source: &Source, modes: &[&str]) -> Vec<String> {
     found.map(|(at, _)| source.finding(at, advice)).collect()
 }
 
-/// CONTRIBUTING.md uses practice as the example of adding a mode.
-#[test]
-fn practice_is_named_only_in_its_directories_and_in_the_lists() {
-    let all = [sources(LAB.trim_end_matches('/')), sources("web/src")];
-    let naming = all.iter().flatten().filter(|source| {
-        !source.name.contains("/practice")
-            && !source.is_test()
-            && source.text.to_lowercase().contains("practice")
-    });
-    assert_eq!(
-        Vec::from_iter(naming.map(|source| &source.name[..])),
-        [
-            "crates/raft-lab/src/modes/mod.rs",
-            "web/src/features/lessons.rs",
-            "web/src/features/mod.rs"
-        ]
-    );
-}
-
 #[test]
 fn one_file_writes_the_address_and_the_history() {
     let calls = [

@@ -9,15 +9,9 @@ use super::output::run_checked;
 use crate::shell::{cmd, root, sh};
 use crate::tools::system;
 
-const FIRST_TIER_CRATES: [&str; 7] = [
-    "raftarium-core",
-    "raft-tape",
-    "raft-sim",
-    "raft-lessons",
-    "raftarium-finder",
-    "raft-lab",
-    "raftarium-tests",
-];
+/// The crates of the first tier, besides the core. These guard safety and stored data.
+const SAFETY_CRATES: &str = "--package=raft-tape --package=raft-sim --package=raftarium-tests";
+const PAGE_CRATES: &str = "--package=raft-lessons --package=raftarium-finder --package=raft-lab";
 
 /// The stage `ignored` runs every ignored test but these.
 const NOT_IN_IGNORED_STAGE: [&str; 7] = [
@@ -37,24 +31,25 @@ fn cargo_test(options: &str) -> Cmd<'static> {
     cmd!("cargo test --locked --no-fail-fast").args(options.split_whitespace())
 }
 
-/// Without optimisation, these crates compile in a quarter of the time, and run four times as long.
-const UNOPTIMISED: [&str; 2] = [
-    "--config=profile.dev.package.raftarium-core.opt-level=0",
-    "--config=profile.dev.package.raft-sim.opt-level=0",
-];
-
-/// Uses the build of the first tier, which is made to be quick from nothing.
-fn first_tier(targets: &str) -> Cmd<'static> {
-    let packages = FIRST_TIER_CRATES.map(|name| format!("--package={name}"));
-    let tests = cargo_test(targets).args(packages).args(UNOPTIMISED);
-    tests
-        .args(["--no-default-features", "--features=raftarium-core/codec"])
-        .env("CARGO_INCREMENTAL", "0")
+/// Optimising the core's tests would take longer than they run.
+fn core(features: &str) -> Cmd<'static> {
+    cargo_test(&format!("--package=raftarium-core --tests {features}"))
+        .arg("--config=profile.dev.package.raftarium-core.opt-level=0")
 }
 
-/// The exhaustive search has no small cases.
+/// With `codec`, the simulator is that of the whole workspace.
+fn first_tier(crates: &str, cases: &str) -> Result<()> {
+    let run = |tests: Cmd| run_checked(tests.env("RAFTARIUM_CASES", cases).env("CARGO_INCREMENTAL", "0"));
+    let core = run(core("--all-features"));
+    run(cargo_test(&format!("{crates} --features=raft/codec --tests"))).and(core)
+}
+
 pub(super) fn first() -> Result<()> {
-    run_checked(first_tier("--tests").args(["--", "--skip=explore::exhaustive::"]))
+    first_tier(&format!("{SAFETY_CRATES} {PAGE_CRATES}"), "few")
+}
+
+pub(super) fn safety() -> Result<()> {
+    first_tier(SAFETY_CRATES, "all")
 }
 
 /// Uses the build of plain `cargo test`, and all cases of the sweeps. Options for the test programs may follow.
@@ -65,20 +60,19 @@ fn workspace(targets: &str) -> Result<Cmd<'static>> {
     Ok(tests.env("RAFTARIUM_CASES", "all"))
 }
 
-/// Optimising the core's tests would take longer than they run.
-pub(super) fn core_sweeps() -> Result<()> {
-    run_checked(first_tier("--test=core --test=codec").env("RAFTARIUM_CASES", "all"))
+fn without_first_tier() -> String {
+    format!("--package=raftarium-core {SAFETY_CRATES} {PAGE_CRATES}").replace("--package", "--exclude")
 }
 
-/// The first tier runs the tests of these crates with a few cases. [`core_sweeps`] and [`sweeps`] run all cases.
-const WITHOUT_CORE_SIM_AND_LAB: &str = "--exclude=raftarium-core --exclude=raft-sim --exclude=raft-lab";
-
 pub(super) fn other_crates() -> Result<()> {
-    run_checked(workspace(&format!("{WITHOUT_CORE_SIM_AND_LAB} --tests"))?)
+    run_checked(workspace(&format!(
+        "{} --exclude=xtask --tests",
+        without_first_tier()
+    ))?)
 }
 
 pub(super) fn sweeps() -> Result<()> {
-    run_checked(cargo_test("--package=raft-sim --package=raft-lab --tests").env("RAFTARIUM_CASES", "all"))
+    run_checked(workspace("--tests")?)
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
@@ -88,9 +82,8 @@ pub(super) fn build_binary() -> Result<()> {
 
 /// For `cargo xtask check`.
 pub(super) fn quick() -> Result<()> {
-    run_checked(workspace(
-        "--lib --bins --test=core --test=codec --test=codec_memory --test=compatibility",
-    )?)
+    let targets = "--lib --bins --test=core --test=codec --test=codec_memory --test=compatibility";
+    run_checked(workspace(targets)?.env("RAFTARIUM_CASES", "few"))
 }
 
 pub(super) fn house() -> Result<()> {
@@ -126,8 +119,7 @@ pub(super) fn etcd() -> Result<()> {
 
 /// The other stages test the core with all its features.
 pub(super) fn core_without_features() -> Result<()> {
-    let tests = cargo_test("--package raftarium-core --tests").args(UNOPTIMISED);
-    run_checked(tests.env("RAFTARIUM_CASES", "all"))
+    run_checked(core("").env("RAFTARIUM_CASES", "all"))
 }
 
 /// `raftarium` without C++, gRPC and ZeroMQ.
@@ -150,39 +142,28 @@ mod tests {
 
     use super::*;
 
-    /// Returns the crates that these options would build with other features than plain `cargo test` does.
-    fn built_twice(options: &str) -> Result<Vec<String>> {
-        let tree = |options: &str| {
-            let options = options.split_whitespace();
-            let text = cmd!("cargo tree --workspace --prefix none --format '{p} [{f}]' {options...}").read();
-            text.map(|text| text.replace(" (*)", ""))
-        };
-        let (selected, all) = (tree(options)?, tree("")?);
-        let differs = |line: &&str| !line.is_empty() && !all.contains(line);
-        let names = selected.lines().filter(differs);
-        let names = BTreeSet::from_iter(names.filter_map(|line| line.split(' ').next()));
-        Ok(names.into_iter().map(str::to_owned).collect())
+    /// Returns the crates that these options select, each with its features.
+    fn crates(options: &str) -> Result<BTreeSet<String>> {
+        let options = options.split_whitespace();
+        let tree = cmd!("cargo tree --prefix none --format '{p} [{f}]' {options...}").read()?;
+        Ok(tree.replace(" (*)", "").lines().map(str::to_owned).collect())
     }
 
-    /// If this fails, name the features that differ in tools/torture/Cargo.toml.
+    /// If this fails, name the features that differ in tools/sweep/Cargo.toml.
     #[test]
-    fn builds_share_their_dependencies_with_that_of_cargo_test() -> Result<()> {
-        assert_eq!(built_twice(WITHOUT_CORE_SIM_AND_LAB)?, [""; 0]);
-        assert_eq!(
-            built_twice("--no-default-features")?,
-            [
-                "futures-util",
-                "hyper",
-                "idna",
-                "num-traits",
-                "raft",
-                "raft-node",
-                "raftarium",
-                "raftarium-tests",
-                "rand",
-                "regex-automata"
-            ]
+    fn tiers_share_the_simulator_and_its_dependencies_with_cargo_test() -> Result<()> {
+        let (all, rest) = (
+            crates("--workspace")?,
+            format!("--workspace {}", without_first_tier()),
         );
+        let simulator = "--package=raft-sim --features=raft/codec";
+        let name = |line: &String| line.split(" [").next().map(str::to_owned);
+        let needed = Vec::from_iter(crates(&format!("{simulator} --edges=no-dev"))?.iter().map(name));
+        for options in [simulator, &rest] {
+            let differing = &crates(options)? - &all;
+            let built_twice = Vec::from_iter(differing.iter().filter(|line| needed.contains(&name(line))));
+            assert!(built_twice.is_empty(), "{options}: {built_twice:?}");
+        }
         Ok(())
     }
 

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Result, ensure};
+use xshell::Cmd;
 
 use super::output::{output_of, run_checked};
 use super::{Stage, native};
@@ -20,6 +21,8 @@ pub(super) const TIERS: [(&str, &[Stage]); 4] = [
     ("cargo xtask test --rest (.ci/run runs all three)", SECOND_TIER),
     ("only with --all", LONG_TIER),
 ];
+
+const LAST_RELEASE: &str = "eaac9ebb";
 
 const RUSTFMT: Prerequisite = Component("fmt", "rustfmt");
 const CLIPPY: Prerequisite = Component("clippy", "clippy");
@@ -55,14 +58,14 @@ const FIRST_TIER: &[Stage] = &[
 /// `e2e` comes last, because some of its tests need an idle machine.
 #[rustfmt::skip]
 const SECOND_TIER: &[Stage] = &[
-    ("core-sweeps", native::core_sweeps, &[], "the core, with all cases of its sweeps"),
-    ("native", native::other_crates, &[CPP], "all crates except core, simulator and lab, with all cases: also checker, nodes and commands"),
+    ("safety", native::safety, &[], "core, simulator and stored data, with all cases: fault runs, linearizability, exhaustive search"),
+    ("native", native::other_crates, &[CPP], "checker, nodes, commands and the page's drawing, with all cases; of real processes, what guards data"),
     ("clients", native::clients, system::CLIENTS, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
     ("packages", packages, &[CPP, CURL], "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
     ("examples", examples, &[CPP], "the examples in the documentation run"),
     ("dist", || dist::build(None), &[CURL, WASM, Node], "the published page builds and is small enough"),
     ("element", dist::add_element, &[CURL, WASM, Node], "the element builds, and the TypeScript checker accepts it"),
-    ("benches", lint_benchmarks, &[CLIPPY, Protoc], "clippy finds nothing in the benchmarks and fuzz targets"),
+    ("new-benches", || lint_other_workspaces(has_changed), &[CLIPPY], "clippy finds nothing in benchmarks and fuzz targets that differ from the last release"),
     ("e2e", e2e, PAGE_AND_BINARY, "the published page and the element in Chromium, under a sub-path"),
 ];
 
@@ -74,14 +77,15 @@ const LONG_TIER: &[Stage] = &[
     ("core", core, &[CLIPPY], "the core alone: with no feature, with each, and for bare metal"),
     ("small", native::nodes_without_features, &[], "`raftarium` runs a cluster without its default features"),
     ("instructions", instructions, &[], "the core needs at most 3 % more instructions for a commit than before"),
+    ("benches", || lint_other_workspaces(|_| true), &[CLIPPY, Protoc], "clippy finds nothing in the benchmarks and fuzz targets"),
     ("systems", systems, &[CLIPPY], "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, &[GIT], "the core passes the published tests of etcd's raft"),
     ("release", native::release, &[], "recordings replay to the same fingerprints in a release build"),
-    ("sweeps", native::sweeps, &[], "the simulator and the lab, with all cases and the exhaustive search"),
+    ("sweeps", native::sweeps, &[CPP], "plain `cargo test` with all cases: also those of the lab, and every test of real processes"),
     ("ignored", native::ignored, system::CLIENTS, "the ignored tests: long sweeps, and bugs that a script plants for the checker"),
     ("latest-trunk", latest_trunk, PAGE, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
-    ("stops", stops, PAGE_AND_BINARY, "in Chromium: every stop of the tour, and more sizes, themes and languages"),
-    ("measure", || playwright(system::browser()?, "measure"), PAGE, "the page's CPU time stays within its limits"),
+    ("stops", stops, PAGE_AND_BINARY, "the long tests in Chromium: rare cases, every stop of the tour, more sizes, themes and languages"),
+    ("measure", || playwright(system::browser()?, "measure"), PAGE, "the long tests that need an idle machine: the page's CPU time, its offline copy, its search"),
     ("firefox", firefox, &[CURL, WASM, Node, CPP], "the published page in Firefox ESR, except for tests that need Chromium"),
     ("webkit", webkit, system::WEBKIT, "a smoke test of the published page in WebKitGTK"),
     ("install", || run_checked(cmd!("bash tests/install.sh")), &[CPP, CURL, GIT], "the last commit installs from its packages and from git"),
@@ -94,7 +98,7 @@ pub(super) const CHECK_STAGES: &[Stage] = &[
     ("format", format, &[RUSTFMT], "rustfmt would change nothing"),
     ("house", native::house, HOUSE, "this project's own lints, and the tests of xtask"),
     ("clippy", native_clippy, &[CLIPPY, CPP], "clippy finds nothing"),
-    ("unit", native::quick, &[CPP], "unit tests, the core's tests and the stored recordings"),
+    ("unit", native::quick, &[CPP], "unit tests, the core's tests and the stored recordings, with a few cases"),
 ];
 
 pub(crate) fn install_tools() -> Result<()> {
@@ -166,20 +170,15 @@ fn latest_trunk() -> Result<()> {
 }
 
 /// Crates with dependencies that the main workspace should not have.
-const OTHER_MANIFESTS: [&str; 3] = [
-    "tools/bench/Cargo.toml",
-    "tools/fuzz/Cargo.toml",
-    "tools/node-bench/Cargo.toml",
-];
+const OTHER_WORKSPACES: [&str; 3] = ["tools/bench", "tools/fuzz", "tools/node-bench"];
 
 fn format() -> Result<()> {
     run_checked(cmd!("cargo fmt --all --check -- --files-with-diff"))?;
-    let check = |manifest| {
+    OTHER_WORKSPACES.into_iter().try_for_each(|directory| {
         run_checked(cmd!(
-            "cargo fmt --manifest-path {manifest} --check -- --files-with-diff"
+            "cargo fmt --manifest-path {directory}/Cargo.toml --check -- --files-with-diff"
         ))
-    };
-    OTHER_MANIFESTS.into_iter().try_for_each(check)
+    })
 }
 
 fn spelling() -> Result<()> {
@@ -226,12 +225,20 @@ fn types() -> Result<()> {
     run_checked(cmd!("node node_modules/typescript/bin/tsc --project web"))
 }
 
-pub(crate) fn lint_benchmarks() -> Result<()> {
-    require(&[Protoc])?;
+/// Also returns true if git cannot tell, as in a shallow clone.
+fn has_changed(directory: &&str) -> bool {
+    let changed = cmd!("git diff --name-only {LAST_RELEASE} -- {directory}");
+    let added = cmd!("git ls-files --others --exclude-standard -- {directory}");
+    let is_empty = |names: &Cmd| names.read().is_ok_and(|names| names.is_empty());
+    ![changed, added].iter().all(is_empty)
+}
+
+fn lint_other_workspaces(is_wanted: fn(&&str) -> bool) -> Result<()> {
     let target = target().join("bench");
-    OTHER_MANIFESTS.into_iter().try_for_each(|manifest| {
+    OTHER_WORKSPACES.into_iter().filter(is_wanted).try_for_each(|directory| {
+        require(&[Protoc])?;
         run_checked(cmd!(
-            "cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings"
+            "cargo clippy --locked --all-targets --manifest-path {directory}/Cargo.toml --target-dir {target} -- -D warnings"
         ))
     })
 }
@@ -266,7 +273,6 @@ fn docs() -> Result<()> {
 }
 
 fn semver() -> Result<()> {
-    const LAST_RELEASE: &str = "b9a6c284";
     pinned::install(&[&pinned::SEMVER_CHECKS])?;
     // Without a package, it takes all libraries that may be published.
     run_checked(cmd!(
