@@ -60,7 +60,7 @@ test("Show me names the moves, and records no result", long, async ({ lab, page 
   await expect(page.locator(".task-steps li")).toHaveText([/^C/]);
   await expect(lab.command("course-proof")).toHaveCount(0);
   await lab.command("course-challenges").click();
-  await expect(page.locator('[data-begin="elect-c"] [data-level]')).toBeVisible();
+  await expect(page.locator('[data-begin="elect-c"] [data-level]')).toHaveText("Easy");
 });
 
 for (const [width, height] of [[390, 844], [1366, 650]] as const)

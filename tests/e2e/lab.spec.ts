@@ -74,6 +74,17 @@ test("the story shows a command in one line that leads to its event, and can lis
   await expect(page.locator("[data-feed] li")).toHaveCount(lines);
 });
 
+test("messages are drawn above the labels of the stage", async ({ lab, page }) => {
+  await lab.open();
+  await expect(page.locator(".network > .labels ~ .messages")).toHaveCount(1);
+});
+
+test("the status of the invariants keeps its words beside the tab of a node", async ({ lab, page }) => {
+  await lab.open();
+  await lab.inspect("A");
+  await expect(page.locator(".laws-standing > span[aria-hidden]").last()).toBeVisible();
+});
+
 test("an invalid command is refused with a sentence, and the cluster keeps running", async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();

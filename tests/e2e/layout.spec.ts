@@ -1,6 +1,6 @@
 // Layout: stages, notices, the legend and the inspector do not cover or cut off text.
 import { compare } from "./cards.ts";
-import { expect, longVariant, test } from "./lab.ts";
+import { daily, expect, longVariant, test } from "./lab.ts";
 
 for (const [width, height] of [[390, 844], [320, 568], [780, 493], [1280, 720]] as const)
   for (const resized of [false, true])
@@ -55,7 +55,7 @@ for (const [width, height] of [[1280, 720], [1920, 1080]] as const)
 
 for (const [who, address] of [["on the first visit", "./?"], ["beside the logs", "./?seed=2a&"]] as const)
   for (const language of ["en", "de"])
-    test(`legend opened ${who} shows all its symbols without scrolling: ${language}`, longVariant(language === "de" && who === "on the first visit"), async ({ lab, page }) => {
+    test(`legend opened ${who} shows all its symbols without scrolling: ${language}`, daily(language === "de" && who === "on the first visit"), async ({ lab, page }) => {
       await page.setViewportSize({ width: 1280, height: 720 });
       await page.goto(`${address}lang=${language}`);
       if (who === "on the first visit") await lab.leaveOpening();

@@ -47,7 +47,7 @@ test("an invalid lesson is refused with every fault and its line", long, async (
   await expect(lab.nodes()).toHaveCount(5);
 });
 
-test("a lesson that `raftarium open` serves in place of a link opens", long, async ({ page }) => {
+test("a lesson that `raftarium open` serves in place of a link opens", async ({ page }) => {
   await page.route("**/live/feed", (route) => route.fulfill({ body: LESSON, contentType: "application/octet-stream" }));
   await page.goto("./?live=7f3a");
   await page.getByRole("button", { name: "No", exact: true }).click();

@@ -1,7 +1,7 @@
 // A notice covers no text and no control that a person needs while it is shown.
 import { compare } from "./cards.ts";
 import { boxes, collisions } from "./boxes.ts";
-import { drop, expect, long, test, type Lab } from "./lab.ts";
+import { daily, drop, expect, type Lab, long, test } from "./lab.ts";
 import { settle } from "./waits.ts";
 
 /** What a notice must not cover: nodes, captions, tasks and hints, buttons, and the controls of an open dialog. */
@@ -49,7 +49,7 @@ const nonsense = (lab: Lab) => drop(lab, [{ name: "a.json", content: "nonsense" 
 
 for (const [width, height] of [[1280, 720], [390, 844], [320, 568]] as const)
   for (const language of ["en", "de"])
-    test(`a notice covers no text or control that people need: ${width}x${height}, ${language} @chromium`, long, async ({ lab, page }) => {
+    test(`a notice covers no text or control that people need: ${width}x${height}, ${language} @chromium`, daily(width === 1280 && language === "en"), async ({ lab, page }) => {
       test.setTimeout(120_000);
       await page.setViewportSize({ width, height });
       await page.emulateMedia({ reducedMotion: "reduce" });

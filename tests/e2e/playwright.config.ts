@@ -40,7 +40,7 @@ const part = process.env.RAFTARIUM_PART;
 const together = part === "together" || part === "long";
 const left = [
   part === "together" && ALONE,
-  part !== "long" && LONG,
+  part !== undefined && part !== "long" && LONG,
   part === "alone" && MEASURE,
   engine === firefox && /@chromium|@measure/,
 ].filter((pattern) => pattern instanceof RegExp);

@@ -1,6 +1,6 @@
 // A learner works through a round of practice.
 import type { Page } from "@playwright/test";
-import { expect, findingsInBothThemes, type Lab, long, longVariant, test } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, longVariant, test } from "./lab.ts";
 import { crowding } from "./layout-faults.ts";
 
 const panel = (page: Page) => page.locator(".practice");
@@ -68,7 +68,7 @@ test("the keyboard alone answers and watches, a reload keeps the round, and Shar
 });
 
 // For a double click, Firefox's driver sends two single clicks.
-test("a double click on Next counts once, and the picture says who you are @chromium", long, async ({ lab, page }) => {
+test("a double click on Next counts once, and the picture says who you are @chromium", async ({ lab, page }) => {
   await page.setViewportSize({ width: 320, height: 700 });
   await page.goto("./#practice/2a/delete");
   for (const number of [1, 2, 3]) {

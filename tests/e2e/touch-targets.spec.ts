@@ -1,6 +1,6 @@
 // Touch targets: every control is large enough for a finger and reachable in small windows. Each window size loads the page once.
 import { type Page } from "@playwright/test";
-import { expect, long, test, type Lab } from "./lab.ts";
+import { daily, expect, type Lab, test } from "./lab.ts";
 import { places } from "./places.ts";
 
 /** Minimum size of a touch target, in CSS pixels (WCAG 2.5.5). */
@@ -45,7 +45,7 @@ for (const [width, height] of [
 ] as const) {
   test.describe(`${width}x${height}`, () => {
     test.use({ viewport: { width, height }, hasTouch: true, isMobile: true });
-    test(`every control is finger-sized and nothing overflows sideways: ${width}x${height} @chromium`, long, async ({ lab, page }) => {
+    test(`every control is finger-sized and nothing overflows sideways: ${width}x${height} @chromium`, daily(width === 390), async ({ lab, page }) => {
       test.setTimeout(90_000);
       const seen = await walk(lab, faults);
       expect(seen).toEqual({});

@@ -1,6 +1,6 @@
 // The trace of a failed exam of `raftarium check`. late-append.trace has no panels of its own, and is never changed.
 import { readFileSync } from "node:fs";
-import { daily, drop, expect, findingsInBothThemes, long, test, travel, type Lab } from "./lab.ts";
+import { daily, drop, expect, findingsInBothThemes, type Lab, long, test, travel } from "./lab.ts";
 
 const [OLD, TRACE] = ["late-append.trace", "late-vote.trace"].map((name) => readFileSync(new URL(name, import.meta.url), "utf8"));
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
@@ -43,7 +43,7 @@ test("a trace of an earlier release shows its last steps, and blames none", asyn
   await expect(dialog(lab).locator("h3")).toHaveText("Our Raft with a related mistake");
 });
 
-test("the page opens the trace that `raftarium open` serves", long, async ({ lab, page }) => {
+test("the page opens the trace that `raftarium open` serves", async ({ lab, page }) => {
   await page.route(/\/live\/feed$/, (route) => route.fulfill({ body: OLD }));
   await page.goto("./?live=0123456789abcdef0123456789abcdef");
   await expect(dialog(lab)).toContainText("You had confirmed entry 3");

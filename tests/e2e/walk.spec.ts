@@ -7,7 +7,7 @@ import { defineSettled } from "./waits.ts";
 
 const STEPS = 30;
 const WALKS = Number(process.env.RAFTARIUM_WALKS ?? 12);
-const DAILY_WALKS = 3;
+const DAILY_WALKS = 2;
 const SEARCH = { timeout: 90_000 };
 
 interface View {
