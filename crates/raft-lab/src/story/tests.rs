@@ -433,7 +433,8 @@ fn is_true(says: &str, cluster: &raft_sim::Cluster) -> bool {
 #[test]
 fn captions_stay_true_through_random_faults_and_end_calm() {
     let mut findings = std::collections::BTreeSet::new();
-    for seed in sweep::sample(0..12_u64) {
+    // The first four seeds have each combination of pre-vote and the quorum check.
+    for seed in (0..4).chain(sweep::sample(4..12_u64)) {
         let mut state = seed;
         let mut below = |limit: u32| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);

@@ -49,6 +49,14 @@ fn addresses_open_their_place() {
 }
 
 #[test]
+fn address_of_each_word_opens_the_glossary_at_it() {
+    for word in raft_lessons::GLOSSARY.iter().map(|word| word.name) {
+        let tab = Tab::open("", &format!("glossary/{}", word.replace(' ', "%20")));
+        assert_eq!(tab.visit.layout.overlay, Some(Overlay::Glossary(Some(word))));
+    }
+}
+
+#[test]
 fn unknown_address_is_reported_and_the_lab_plays() {
     for typed in [
         "xyz",

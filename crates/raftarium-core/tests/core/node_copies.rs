@@ -525,7 +525,7 @@ fn decoding_damaged_node_state_never_panics() {
         }
     }
     assert!(
-        refused * 10 > used && used * 10 > refused,
+        refused > 40 && used > 40 && refused * 10 > used && used * 10 > refused,
         "{refused} refused, {used} used"
     );
 }

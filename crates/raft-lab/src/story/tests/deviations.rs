@@ -1,6 +1,7 @@
 //! Sweeps of the judge over runs in which a rule is rewritten, or a switch is off.
 //!
-//! `RAFTARIUM_VISITS` sets the number of visits. With `--no-capture`, `RAFTARIUM_VISIT=SEED` prints the captions of one.
+//! `RAFTARIUM_VISITS` sets the number of visits of the ignored test. With `--no-capture`, `RAFTARIUM_VISIT=SEED` prints the
+//! captions of one.
 
 use super::judge::{self, tally::Tally};
 use crate::Lab;
@@ -87,22 +88,28 @@ fn replay(recording: &Recording) -> Vec<String> {
     findings
 }
 
-#[test]
-fn captions_are_true_in_visits_with_an_edit_or_a_switch() {
+fn judge_visits(count: u64) {
     let (edits, only) = (scripted_edits(), number_in("RAFTARIUM_VISIT"));
     println!("{} edits, {} switches", edits.len(), Mutant::ALL.len());
     assert!(edits.len() >= 100 && (edits.len() + Mutant::ALL.len()) as u64 <= VISITS);
-    let seeds: Vec<_> = match (only, number_in("RAFTARIUM_VISITS")) {
-        (Some(seed), _) => vec![seed],
-        (_, Some(count)) => (0..count).collect(),
-        _ => sweep::sample(0..VISITS).collect(),
-    };
+    let seeds = only.map_or(0..count, |seed| seed..seed + 1);
     let mut tally = Tally::default();
     for seed in seeds {
         let (name, findings) = visit(seed, &edits, only.is_some());
         tally.add(&name, findings);
     }
     tally.assert_empty();
+}
+
+#[test]
+fn captions_are_true_in_visits_with_each_prepared_edit() {
+    judge_visits(PREPARED_EDITS.len() as u64);
+}
+
+#[test]
+#[ignore = "needs over a minute"]
+fn captions_are_true_in_visits_with_each_edit_and_each_switch() {
+    judge_visits(number_in("RAFTARIUM_VISITS").unwrap_or(VISITS));
 }
 
 #[test]

@@ -22,7 +22,10 @@ fn refute(edit: &PreparedEdit) -> Option<Recording> {
 /// The question of each harmful edit, and the run that refutes it.
 pub(crate) static REFUTED: LazyLock<Vec<(&str, Recording)>> = LazyLock::new(|| {
     let harmful = PREPARED_EDITS.iter().filter(|edit| !is_harmless(edit));
-    let refuted = |edit: &PreparedEdit| (edit.question.now(), refute(edit).expect(edit.question.now()));
+    let refuted = |edit: &PreparedEdit| {
+        let question = edit.question.now();
+        (question, refute(edit).expect(question))
+    };
     harmful.map(refuted).collect()
 });
 

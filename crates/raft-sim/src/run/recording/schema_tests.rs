@@ -1,5 +1,5 @@
 //! Tests that the published schema (`schemas/recording.schema.json`) lists exactly the existing actions,
-//! rules and settings. `tests/compatibility/schema.rs` in the workspace checks recordings against the schema.
+//! rules and settings. `crates/raftarium/tests/commands/schema.rs` checks recordings against the schema.
 
 use crate::action;
 use crate::settings::{HostRules, Settings};
