@@ -25,16 +25,16 @@ xflags::xflags! {
             optional --lints
             /// Run the second tier instead, as .ci/run does after the first.
             optional --rest
-            /// Run the lints and all three tiers.
+            /// Run all of these, and then the long stages.
             optional --all
-            /// Run only this stage, of any tier.
+            /// Run only this stage, of any tier. Repeat it for more; they run in the order of --list.
             repeated --only stage: String
             /// Begin with this stage.
             optional --from stage: String
             /// List the stages.
             optional --list
         }
-        /// Run some browser tests on a debug build of the page.
+        /// Run some browser tests, also long ones, on a debug build of the page.
         cmd test-page {
             /// Only the tests whose title matches this regular expression.
             optional --title pattern: String

@@ -9,9 +9,10 @@ use super::output::run_checked;
 use crate::shell::{cmd, root, sh};
 use crate::tools::system;
 
-/// The crates of the first tier, besides the core. These guard safety and stored data.
-const SAFETY_CRATES: &str = "--package=raft-tape --package=raft-sim --package=raftarium-tests";
-const PAGE_CRATES: &str = "--package=raft-lessons --package=raftarium-finder --package=raft-lab";
+/// With the core, these are the crates of the first tier. All cases of the lab's sweeps take too long for `.ci/run`.
+const SAFETY_CRATES: &str =
+    "--package=raft-tape --package=raft-sim --package=raft-lessons --package=raftarium-tests";
+const LAB_CRATES: &str = "--package=raftarium-finder --package=raft-lab";
 
 /// The stage `ignored` runs every ignored test but these.
 const NOT_IN_IGNORED_STAGE: [&str; 7] = [
@@ -45,7 +46,7 @@ fn first_tier(crates: &str, cases: &str) -> Result<()> {
 }
 
 pub(super) fn first() -> Result<()> {
-    first_tier(&format!("{SAFETY_CRATES} {PAGE_CRATES}"), "few")
+    first_tier(&format!("{SAFETY_CRATES} {LAB_CRATES}"), "few")
 }
 
 pub(super) fn safety() -> Result<()> {
@@ -61,7 +62,7 @@ fn workspace(targets: &str) -> Result<Cmd<'static>> {
 }
 
 fn without_first_tier() -> String {
-    format!("--package=raftarium-core {SAFETY_CRATES} {PAGE_CRATES}").replace("--package", "--exclude")
+    format!("--package=raftarium-core {SAFETY_CRATES} {LAB_CRATES}").replace("--package", "--exclude")
 }
 
 pub(super) fn other_crates() -> Result<()> {
@@ -72,7 +73,7 @@ pub(super) fn other_crates() -> Result<()> {
 }
 
 pub(super) fn sweeps() -> Result<()> {
-    run_checked(workspace("--tests")?)
+    first_tier(&format!("{SAFETY_CRATES} {LAB_CRATES}"), "all")
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
@@ -156,10 +157,11 @@ mod tests {
             crates("--workspace")?,
             format!("--workspace {}", without_first_tier()),
         );
-        let simulator = "--package=raft-sim --features=raft/codec";
+        let simulator = crates("--package=raft-sim --features=raft/codec --edges=no-dev")?;
         let name = |line: &String| line.split(" [").next().map(str::to_owned);
-        let needed = Vec::from_iter(crates(&format!("{simulator} --edges=no-dev"))?.iter().map(name));
-        for options in [simulator, &rest] {
+        let needed = Vec::from_iter(simulator.iter().map(name));
+        let safety = format!("{SAFETY_CRATES} --features=raft/codec");
+        for options in [&safety, &format!("{safety} {LAB_CRATES}"), &rest] {
             let differing = &crates(options)? - &all;
             let built_twice = Vec::from_iter(differing.iter().filter(|line| needed.contains(&name(line))));
             assert!(built_twice.is_empty(), "{options}: {built_twice:?}");

@@ -59,7 +59,7 @@ const FIRST_TIER: &[Stage] = &[
 #[rustfmt::skip]
 const SECOND_TIER: &[Stage] = &[
     ("safety", native::safety, &[], "core, simulator and stored data, with all cases: fault runs, linearizability, exhaustive search"),
-    ("native", native::other_crates, &[CPP], "checker, nodes, commands and the page's drawing, with all cases; of real processes, what guards data"),
+    ("native", native::other_crates, &[CPP], "checker, nodes, commands and the page's drawing, with all cases"),
     ("clients", native::clients, system::CLIENTS, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
     ("packages", packages, &[CPP, CURL], "the packages of the crates are complete, and `raftarium` serves its page and runs a cluster"),
     ("examples", examples, &[CPP], "the examples in the documentation run"),
@@ -81,7 +81,7 @@ const LONG_TIER: &[Stage] = &[
     ("systems", systems, &[CLIPPY], "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, &[GIT], "the core passes the published tests of etcd's raft"),
     ("release", native::release, &[], "recordings replay to the same fingerprints in a release build"),
-    ("sweeps", native::sweeps, &[CPP], "plain `cargo test` with all cases: also those of the lab, and every test of real processes"),
+    ("sweeps", native::sweeps, &[], "the first tier's native tests with all cases, also those of the lab"),
     ("ignored", native::ignored, system::CLIENTS, "the ignored tests: long sweeps, and bugs that a script plants for the checker"),
     ("latest-trunk", latest_trunk, PAGE, "`trunk serve` and `trunk build --release` work with the latest Trunk, too"),
     ("stops", stops, PAGE_AND_BINARY, "the long tests in Chromium: rare cases, every stop of the tour, more sizes, themes and languages"),
