@@ -121,7 +121,9 @@ for (const [what, options, address] of [["a reload", {}, ""], ["a link", longAlo
     // On a busy machine the host's answer may come too late. The page then starts, and the next attempt finds the version ready.
     await expect(async () => {
       await (address ? page.goto("about:blank").then(() => page.goto(site.url + address)) : page.reload()).catch(() => undefined);
-      await expect.poll(() => page.evaluate(() => caches.keys()).catch(() => []), { timeout: 10_000 }).toEqual([expect.stringContaining(" x")]);
+      // As in `keep`: a run that plays can take all the time that Chromium would use for the download.
+      if (!address) await lab.nodes().first().waitFor().then(() => lab.pause());
+      await expect.poll(() => page.evaluate(() => caches.keys()).catch(() => []), { timeout: 5_000 }).toEqual([expect.stringContaining(" x")]);
     }).toPass({ timeout: 45_000 });
     await expect(address ? page.locator("[data-card]").first() : lab.nodes().first()).toBeVisible();
     await expect(page.locator('[data-command="take-version"]')).toHaveCount(0);
