@@ -9,7 +9,7 @@ const button = (lab: Lab) => lab.page.locator('.course-task button:not([data-com
 async function choose(lab: Lab, node: string, label: string): Promise<void> {
   await lab.node(node).locator("[data-disc]").click();
   await expect(lab.node(node)).toHaveAttribute("data-state", "running");
-  await lab.actions().getByText(label, { exact: true }).click();
+  await lab.actions().getByRole("button", { name: label, exact: true }).click();
 }
 
 /** For each task, what a reader may try: the button beside it, or a click on the node that it names. */

@@ -204,7 +204,8 @@ export class Lab {
     const y = box.y + box.height / 2;
     const max = Number(await this.timeline().getAttribute("aria-valuemax"));
     const now = Number(await this.timeline().getAttribute("aria-valuenow"));
-    await this.page.mouse.move(box.x + box.width * Math.min(0.99, max > 0 ? now / max : 0.99), y);
+    // Firefox rounds the pointer's position, so a press on the very edge may miss the timeline.
+    await this.page.mouse.move(box.x + Math.max(1, box.width * Math.min(0.99, max > 0 ? now / max : 0.99)), y);
     await this.page.mouse.down();
     await this.page.mouse.move(box.x + (box.width * part) / 2, y, { steps: 4 });
     await this.page.mouse.move(box.x + box.width * part, y, { steps: 8 });
