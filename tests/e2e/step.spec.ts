@@ -34,6 +34,12 @@ test.describe("on a laptop", () => {
   for (const language of ["en", "de"])
     test(`through an election and a write, nothing jumps and nothing needs scrolling: ${language}`, async ({ lab, page }) => {
       await begin(lab, `&lang=${language}`);
+      // A headless browser may hide its scrollbars. Those of Windows are the widest.
+      await page.evaluate(() => {
+        const sheet = new CSSStyleSheet();
+        sheet.replaceSync(".panel > .scroll { scrollbar-width: none; border-right: 17px solid transparent }");
+        document.adoptedStyleSheets = [sheet];
+      });
       await lab.command("step").click();
       const { at } = await places(page);
       const rules = new Set<string>();
