@@ -212,6 +212,8 @@ test.describe("with the browser's bars", () => {
     await lab.open({ seed: "2a", speed: "1/50" });
     await lab.pause();
     await lab.stepUntil(ENVELOPE);
+    // Playwright cannot emulate reduced motion in Firefox, so there the envelopes first glide out of their sender.
+    await page.evaluate(() => advanceClock(1_000));
     let looks = 0;
     for (; (await lab.inRole("leader")).length === 0; await lab.playFor(2)) {
       if ((await seen(page, ENVELOPE)).length === 0) continue;

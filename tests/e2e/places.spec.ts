@@ -61,8 +61,9 @@ for (const [size, viewport] of Object.entries(SIZES)) {
         const said = document.body.innerText.split("\n").filter((line) => !code.includes(line.replace(/^Seed /, "").trim()));
         for (const name of ["aria-label", "title", "placeholder", "aria-valuetext"])
           for (const one of document.querySelectorAll(`[${name}]`)) said.push(one.getAttribute(name) ?? "");
+        const words = (line: string) => (line.match(/\p{L}{2,}/gu) ?? []).filter((word) => !/^(commitIndex|lastApplied|matchIndex)$/.test(word));
         // Firefox returns all texts of a drawing on one line.
-        return said.flatMap((line) => line.split(/(?<=\bms)(?=\d)/)).map((line) => line.trim()).filter((line) => (line.match(/\p{L}{2,}/gu) ?? []).length >= 3);
+        return said.flatMap((line) => line.split(/(?<=\bms)(?=\d)/)).map((line) => line.trim()).filter((line) => words(line).length >= 3);
       });
     const english = new Set<string>();
     await walk(lab, size === "phone", async () => {

@@ -43,13 +43,16 @@ test("step marks its node, the message that has arrived, its link and the change
   await expect(page.locator(".stage-svg :is([data-acts], [data-brings], [data-arrives], [data-leaves], .changed):not([display])")).toHaveCount(0);
 });
 
-test("messages glide to a step and back, and then frames stop; with reduced motion they jump", async ({ lab, page }) => {
+test("messages glide to a step and back, and then frames stop", async ({ lab, page }) => {
   await stepToAppend(lab);
   for (const key of ["ArrowRight", "ArrowLeft"]) {
     const { atOnce, atRest, moves, movesOn } = await press(page, key);
     expect({ moves, movesOn }, key).toEqual({ moves: true, movesOn: false });
     expect(atOnce, key).not.toBe(atRest);
   }
+});
+
+test("with reduced motion, messages jump to a step @chromium", async ({ lab, page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await stepToAppend(lab);
   const { atOnce, atRest, moves } = await press(page, "ArrowRight");
