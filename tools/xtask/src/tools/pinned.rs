@@ -255,7 +255,10 @@ impl Tool {
                 .run()
         };
         // Newer dependencies may need a later rustc, but a lock file may name a version that is gone.
-        install(Some("--locked")).or_else(|_| install(None))?;
+        install(Some("--locked")).or_else(|_| {
+            eprintln!("That failed with the versions in its lock file. Trying again without `--locked`.");
+            install(None)
+        })?;
         Ok(sh().remove_path(build)?)
     }
 }
