@@ -18,7 +18,7 @@ const controls = (lab: Lab, within = "body") =>
       .filter((one) => {
         const { left, right, top, bottom, width, height } = one.getBoundingClientRect();
         const inViewport = width > 1 && height > 1 && right > 0 && bottom > 0 && left < innerWidth && top < innerHeight;
-        return inViewport && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest("svg.stage-svg, .story");
+        return inViewport && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest(".stage-svg, .story");
       })
       .map((one) => (one.getAttribute("aria-label") ?? one.textContent ?? "").trim().slice(0, 30) || one.outerHTML.slice(0, 80));
   });

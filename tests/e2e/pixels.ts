@@ -35,7 +35,8 @@ export async function useInstalledFonts(page: Page): Promise<void> {
 /** The visible region of a drawing between two heights. */
 export function regionOf(drawing: Locator, from = -Infinity, to = Infinity): Promise<Region> {
   return drawing.evaluate(
-    (svg: SVGSVGElement, [from, to]) => {
+    (drawing, [from, to]) => {
+      const svg = drawing.closest("svg") ?? drawing.querySelector("svg")!;
       const [bounds, { a: scale, e, f }] = [svg.getBoundingClientRect(), svg.getScreenCTM()!];
       const [x, y] = [Math.ceil(Math.max(bounds.left, 0)), Math.ceil(Math.max(bounds.top, 0, f + from * scale))];
       const [right, bottom] = [Math.min(bounds.right, innerWidth), Math.min(bounds.bottom, innerHeight, f + to * scale)];

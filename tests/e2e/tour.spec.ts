@@ -283,7 +283,7 @@ async function zoomIn(lab: Lab): Promise<void> {
 
 test("a stop zooms in on its subject and dims the rest, and clicks still hit the right node", long, async ({ lab, page }) => {
   await zoomIn(lab);
-  const network = page.locator(".stage-svg > svg").first();
+  const network = page.locator(".stage-svg .network").first();
   const alone = page.locator("[data-node]:not([data-far])");
   await expect(alone).toHaveCount(1);
   // Compare nodes of the same role, because the role also sets the colour.
@@ -313,11 +313,11 @@ test.describe("with reduced motion", () => {
   test("the camera changes its view without animation @chromium", long, async ({ lab, page }) => {
     await zoomIn(lab);
     await expect(page.locator(".stage-svg[data-near]")).toHaveCount(1);
-    const near = await page.locator(".stage-svg > svg").first().getAttribute("viewBox");
+    const near = await page.locator(".stage-svg .network").first().getAttribute("viewBox");
     // Record the views from before the stop changes until 30 frames after: an animated camera has a new view in each frame.
     type Watch = { views?: Promise<(string | null)[]> };
     await page.evaluate(() => {
-      const view = () => document.querySelector(".stage-svg > svg")?.getAttribute("viewBox") ?? null;
+      const view = () => document.querySelector(".stage-svg .network")?.getAttribute("viewBox") ?? null;
       const views = new Set([view()]);
       const watch = async () => {
         for (let after = 0; after < 30; after += document.querySelector('[data-stop="cut-off"]') ? 0 : 1) {

@@ -38,7 +38,7 @@ use crate::stage::message::Messages;
 use crate::stage::node::NodeSvg;
 use crate::stage::quorum::QuorumSvg;
 use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
-use crate::stage::svg::{LastDrawn, add, make, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, document, push_number, set, set_flag, set_number};
 use crate::stage::wall::WallSvg;
 use crate::ui::geometry::{Line, Point, Rect, Size};
 use raft_lab::Selection;
@@ -59,7 +59,10 @@ const BATCH_THRESHOLD: usize = 40;
 const MOVE_MILLIS: f64 = 500.0;
 
 pub struct Stage {
-    svg: Element,
+    root: Element,
+    /// The `svg` elements of the network and of the board, on top of each other. A browser repaints all of an `svg`
+    /// when a part of it changes, and the board has many cells that seldom do.
+    sheets: [Element; 2],
     /// A nested `svg` element, so that the camera moves only the network.
     network: Element,
     board: BoardSvg,
@@ -118,12 +121,19 @@ struct Layers {
 impl Stage {
     /// Creates an empty stage. Its element is not yet part of the page.
     pub fn new() -> Self {
-        let svg = make("svg", "stage-svg");
-        set(&svg, "role", "group");
-        set(&svg, "aria-label", &i18n::STAGE);
-        node::hatch(&svg);
-        let network = add(&svg, "svg", "network");
-        set(&network, "role", "none");
+        let root = document()
+            .create_element("div")
+            .expect("the name is one of HTML's");
+        set(&root, "class", "stage-svg");
+        set(&root, "role", "group");
+        set(&root, "aria-label", &i18n::STAGE);
+        let network_sheet = add(&root, "svg", "");
+        let board_sheet = add(&root, "svg", "board-sheet");
+        node::hatch(&network_sheet);
+        let network = add(&network_sheet, "svg", "network");
+        for svg in [&network_sheet, &board_sheet, &network] {
+            set(svg, "role", "none");
+        }
         let [walls, loops, links, quorums, labels, messages, loop_labels, nodes] = [
             "walls",
             "loops",
@@ -144,9 +154,10 @@ impl Stage {
         let islands = IslandSvg::new(&walls, &labels);
         let wall = WallSvg::new(&walls, &labels);
         Self {
-            board: BoardSvg::new(&svg),
+            board: BoardSvg::new(&board_sheet),
             network,
-            svg,
+            root,
+            sheets: [network_sheet, board_sheet],
             layers: Layers {
                 lines,
                 links,
@@ -196,7 +207,12 @@ impl Stage {
     }
 
     pub const fn element(&self) -> &Element {
-        &self.svg
+        &self.root
+    }
+
+    /// The `svg` elements, from bottom to top. They have the same coordinates.
+    pub const fn sheets(&self) -> &[Element] {
+        &self.sheets
     }
 
     pub const fn layout(&self) -> &Layout {
@@ -249,10 +265,11 @@ impl Stage {
         self.moving = None;
         self.layout = self.compute_layout(count.max(1), size);
         let layout = &self.layout;
-        for (name, value) in [("width", size.width), ("height", size.height)] {
-            set_number(&self.svg, name, value * self.scale);
+        for sheet in &self.sheets {
+            set_number(sheet, "width", size.width * self.scale);
+            set_number(sheet, "height", size.height * self.scale);
+            set_view(sheet, Rect::new(0.0, 0.0, size.width, size.height));
         }
-        set_view(&self.svg, Rect::new(0.0, 0.0, size.width, size.height));
         let area = layout.areas.network;
         for (name, value) in [
             ("x", area.left),
@@ -264,12 +281,12 @@ impl Stage {
         }
         self.camera.go(View::near(layout, &self.focus.near), None);
         set(
-            &self.svg,
+            &self.root,
             "data-compact",
             if layout.compact { "true" } else { "false" },
         );
         set(
-            &self.svg,
+            &self.root,
             "data-crowded",
             if count >= CROWDED_NODE_COUNT {
                 "true"
@@ -328,7 +345,7 @@ impl Stage {
             view.stage(Point::new(area.right, area.bottom)),
         );
         set_view(&self.network, Rect::new(from.x, from.y, to.x, to.y));
-        set_flag(&self.svg, "data-near", view != View::WHOLE);
+        set_flag(&self.root, "data-near", view != View::WHOLE);
     }
 
     /// Moves the camera to the focus of a step of the tour, and dims everything else.
@@ -345,7 +362,7 @@ impl Stage {
         self.board.forget();
         self.client.set_dimmed(!focus.includes_client());
         let hidden: Vec<_> = focus.hidden.iter().map(|sign| sign.name()).collect();
-        set(&self.svg, "data-hides", &hidden.join(" "));
+        set(&self.root, "data-hides", &hidden.join(" "));
         let has_board_changed = self.focus.hides(Sign::Logs) != focus.hides(Sign::Logs);
         self.focus = focus;
         if has_board_changed {
@@ -501,7 +518,7 @@ impl Stage {
         if !self.step.changes_to(scene.step.as_ref().map(|step| step.event)) {
             return;
         }
-        set_flag(&self.svg, "data-stepping", scene.step.is_some());
+        set_flag(&self.root, "data-stepping", scene.step.is_some());
         let acting = scene.step.as_ref().and_then(|step| step.marks.node);
         for (node, shapes) in self.nodes.iter() {
             set_flag(shapes.element(), "data-acts", acting == Some(*node));

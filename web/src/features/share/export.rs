@@ -286,7 +286,7 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
         &rules,
         fonts::width,
     );
-    Some((picture::svg(stage.element(), &caption)?, caption))
+    Some((picture::svg(stage.sheets(), &caption)?, caption))
 }
 
 /// Returns a sentence as the page shows it, whichever mode has written it.

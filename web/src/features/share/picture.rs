@@ -12,8 +12,9 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, Element, HtmlImageElement, SvgElement, Url, XmlSerializer};
 
-/// Returns the text of an SVG file, or `None` if the browser does not reveal the computed styles.
-pub fn svg(drawing: &Element, caption: &Caption) -> Option<String> {
+/// Returns the text of an SVG file with `drawings` on top of each other, or `None` if the browser does not reveal the
+/// computed styles.
+pub fn svg(drawings: &[Element], caption: &Caption) -> Option<String> {
     let (picture, view) = (make("svg", ""), caption.view);
     set_number(&picture, "width", view.width());
     set_number(&picture, "height", view.height());
@@ -25,20 +26,22 @@ pub fn svg(drawing: &Element, caption: &Caption) -> Option<String> {
     set(&picture, "role", "img");
     let sentences: Vec<&str> = caption.lines.iter().map(|line| line.text.as_str()).collect();
     add(&picture, "title", "").set_text_content(Some(&sentences.join(" ")));
-    let mut copier = Copier::new(drawing);
+    let mut copier = Copier::new(drawings.first()?);
     copier.paint(
         &add_rect(&picture, "", view, 0.0),
         "fill",
         &root_style("--paper"),
         1.0,
     );
-    // The table may stand in for the stage.
-    let own_style = drawing.dyn_ref::<SvgElement>()?.style();
-    if style(drawing)?.get_property_value("visibility").ok()? != "visible" {
-        let _ = own_style.set_property("visibility", "visible");
+    for drawing in drawings {
+        // The table may stand in for the stage.
+        let own_style = drawing.dyn_ref::<SvgElement>()?.style();
+        if style(drawing)?.get_property_value("visibility").ok()? != "visible" {
+            let _ = own_style.set_property("visibility", "visible");
+        }
+        copier.copy_children(drawing, &picture);
+        let _ = own_style.remove_property("visibility");
     }
-    copier.copy_children(drawing, &picture);
-    let _ = own_style.remove_property("visibility");
     for line in &caption.lines {
         let text = add_text(
             &picture,

@@ -82,7 +82,7 @@ pub(super) fn svg(strip: &Strip) -> Option<String> {
     // Only an element in the document has computed styles.
     append(document().body()?.as_ref(), &sheet);
     let view = Rect::new(0.0, 0.0, width, y + GAP);
-    let file = picture::svg(&sheet, &Caption { view, lines });
+    let file = picture::svg(std::slice::from_ref(&sheet), &Caption { view, lines });
     sheet.remove();
     file
 }
