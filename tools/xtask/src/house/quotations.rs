@@ -6,7 +6,8 @@ use crate::shell::sh;
 
 /// Returns each quoted file with the pieces that are quoted from it.
 fn quotations(guide: &str) -> Vec<(&str, Vec<String>)> {
-    let (mut file, mut found) = ("", Vec::new());
+    let mut file = "";
+    let mut found = Vec::new();
     for (position, part) in guide.split("```").enumerate() {
         if position % 2 == 0 {
             let links = part.split("](").skip(1).filter_map(|rest| rest.split(')').next());

@@ -77,7 +77,8 @@ fn untranslated_in_rust(code: &str) -> Vec<usize> {
     let mut found = Vec::new();
     for call in ["Text::english(", "english_word(", "say!(", "tr!("] {
         for (start, _) in code.match_indices(call) {
-            let (before, arguments) = (&code[..start], &code[start + call.len()..]);
+            let before = &code[..start];
+            let arguments = &code[start + call.len()..];
             // Such as `include_str!(`.
             if before.ends_with(|char: char| char.is_alphanumeric() || char == '_') {
                 continue;
