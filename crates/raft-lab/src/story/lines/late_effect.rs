@@ -37,6 +37,7 @@ impl EndedFault {
             Action::Restart { node } if !has_leader && network.parts().len() == 1 => {
                 Fault::Stop(network.lost_leader.unwrap_or(node))
             }
+            Action::CutBoth { a, b } if are_followers([a, b], network) => return network.ended_fault,
             Action::Stop { node } if is_spare(node, network) => return network.ended_fault,
             Action::MendAll
             | Action::MendBoth { .. }
@@ -62,4 +63,8 @@ impl EndedFault {
 fn is_spare(node: NodeId, network: &Network) -> bool {
     (network.working_leader())
         .is_some_and(|leader| leader != node && network.reach(leader).len() > network.needed() as usize)
+}
+
+fn are_followers(nodes: [NodeId; 2], network: &Network) -> bool {
+    (network.working_leader()).is_some_and(|leader| !nodes.contains(&leader))
 }

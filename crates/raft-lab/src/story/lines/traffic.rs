@@ -3,6 +3,7 @@
 mod texts;
 
 use super::command::texts::command;
+use super::late_effect::Fault;
 use super::network::Network;
 use super::{Line, LineContent};
 use crate::conditions::starts_writing;
@@ -33,6 +34,8 @@ pub(super) struct Traffic {
     is_stalled: bool,
     /// The time at which the writing began, if that was before the first leader.
     early_start: Option<Instant>,
+    /// The leader that was stopped last, and the last time at which it had no successor.
+    lost_leader: Option<(NodeId, Instant)>,
     /// The line of the write that ends an outage. It waits for the line about the outage.
     confirmed: Option<Line>,
     /// The line about the end of the last outage.
@@ -44,6 +47,9 @@ pub(super) struct Traffic {
 impl Traffic {
     /// Notes the requests and snapshots that are routine. Returns `true` for these, which get no line.
     pub(super) fn absorb(&mut self, record: &Record, network: &Network, cluster: &Cluster) -> bool {
+        if let Some(leader) = network.lost_leader {
+            self.lost_leader = Some((leader, record.at));
+        }
         match (&record.what, record.node) {
             (
                 EventKind::Asked {
@@ -123,11 +129,7 @@ impl Traffic {
                 if network.logs.has_committed(*write) || self.is_answered {
                     return None;
                 }
-                texts::stalled(
-                    name,
-                    network.ended_fault.map(|ended| ended.fault),
-                    network.has_only_slowed(*since),
-                )
+                texts::stalled(name, self.cause(*since, network), network.has_only_slowed(*since))
             }
             EventKind::WritesResumed { since } => {
                 self.is_stalled = false;
@@ -137,7 +139,7 @@ impl Traffic {
                 }
                 self.resumed = Some(record.id);
                 let is_safe = cluster.violations().all(|(event, _)| event > record.id);
-                match is_safe && network.has_only_slowed(*since) {
+                match network.has_only_slowed(*since) {
                     true => texts::slowed(record.at.since(*since)),
                     false => texts::resumed(record.at.since(*since), is_safe),
                 }
@@ -145,6 +147,14 @@ impl Traffic {
             _ => return None,
         };
         Some(line_of(record, content))
+    }
+
+    /// The fault that is over, but has delayed the write. A client can wait longer than an election and a restart take.
+    fn cause(&self, since: Instant, network: &Network) -> Option<Fault> {
+        let is_back = |(leader, at): &(NodeId, Instant)| *at >= since && network.runs(*leader);
+        let lost_leader = self.lost_leader.filter(is_back).filter(|_| !network.deviates);
+        let ended = network.ended_fault.map(|ended| ended.fault);
+        ended.or(lost_leader.map(|(leader, _)| Fault::Stop(leader)))
     }
 
     /// Returns a line for a routine write that is confirmed.

@@ -22,6 +22,9 @@ use raft_sim::{Index, Observed, Recording, Run, Settings};
 /// Enough for every edit and every switch.
 const VISITS: u64 = 300;
 
+/// Visits in which a second entry is committed at an index, or nodes campaign in a term that has a leader.
+const RARE_FIGURE_2_VISITS: [u64; 2] = [118, 388];
+
 /// Returns the prepared edits, and every text that differs from the paper's in one operator or by one in a value.
 fn scripted_edits() -> Vec<Expression> {
     const ALIKE: [&[&str]; 3] = [
@@ -90,11 +93,11 @@ fn replay(recording: &Recording) -> Vec<String> {
     findings
 }
 
-fn judge_visits(count: u64, variant: Variant) {
+fn judge_visits(seeds: impl Iterator<Item = u64>, variant: Variant) {
     let (edits, only) = (scripted_edits(), number_in("RAFTARIUM_VISIT"));
     println!("{} edits, {} switches", edits.len(), Mutant::ALL.len());
     assert!(edits.len() >= 100 && (edits.len() + Mutant::ALL.len()) as u64 <= VISITS);
-    let seeds = only.map_or(0..count, |seed| seed..seed + 1);
+    let seeds = only.map_or_else(|| seeds.collect(), |seed| vec![seed]);
     let mut tally = Tally::default();
     for seed in seeds {
         let (name, findings) = visit(seed, &edits, variant, only.is_some());
@@ -105,20 +108,20 @@ fn judge_visits(count: u64, variant: Variant) {
 
 #[test]
 fn captions_are_true_in_visits_with_each_prepared_edit() {
-    judge_visits(PREPARED_EDITS.len() as u64, Variant::WithExtensions);
+    judge_visits(0..PREPARED_EDITS.len() as u64, Variant::WithExtensions);
 }
 
 #[test]
 fn captions_are_true_in_visits_with_each_prepared_edit_and_figure_2_only() {
     let count = number_in("RAFTARIUM_VISITS").unwrap_or(PREPARED_EDITS.len() as u64);
-    judge_visits(count, Variant::Figure2Only);
+    judge_visits((0..count).chain(RARE_FIGURE_2_VISITS), Variant::Figure2Only);
 }
 
 #[test]
 #[ignore = "needs over a minute"]
 fn captions_are_true_in_visits_with_each_edit_and_each_switch() {
     judge_visits(
-        number_in("RAFTARIUM_VISITS").unwrap_or(VISITS),
+        0..number_in("RAFTARIUM_VISITS").unwrap_or(VISITS),
         Variant::WithExtensions,
     );
 }

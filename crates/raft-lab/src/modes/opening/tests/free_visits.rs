@@ -15,9 +15,10 @@ const RARE_VISITS: [u64; 7] = [9046, 9456, 9496, 9752, 9786, 9865, 9987];
 /// Visits in which a node asks for votes, although its log has its removal, or the visitor leaves a joint configuration.
 const RARE_COMMAND_VISITS: [u64; 3] = [40064, 516, 659];
 
-/// Visits with Figure 2 only: a change of members fails, a node that is cut off knows of a commit, and a disk is wiped
-/// after it has confirmed an entry.
-const RARE_FIGURE_2_VISITS: [u64; 3] = [50, 180, 700_076];
+/// Visits with Figure 2 only: a change of members fails, a node that is cut off knows of a commit, a disk is wiped
+/// after it has confirmed an entry, three logs lose the same write, a harmless cut follows a split, a slow network
+/// follows a violation, and a client waits until its leader is back.
+const RARE_FIGURE_2_VISITS: [u64; 7] = [50, 180, 700_076, 459, 690, 764, 816];
 
 fn seeds(count: u64) -> Range<u64> {
     let first = number_in("RAFTARIUM_FIRST_VISIT").unwrap_or(0);

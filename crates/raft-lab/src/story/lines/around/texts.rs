@@ -62,7 +62,7 @@ pub(super) fn write_replaced(follower: NodeId, write: &Write) -> String {
         )
     } else if write.is_retried {
         say!(
-            "{follower}'s {name} in entry {index} was never committed. The client's retry was",
+            "{follower}'s {name} in entry {index} was never committed, but the client's retry was",
             "Das {name} von {follower} in Eintrag {index} war nie committet, erst die Wiederholung des Clients"
         )
     } else {

@@ -323,7 +323,7 @@ impl Election {
             .candidates
             .iter()
             .any(|one| network.reaches_majority(one.node));
-        if can_win && self.is_split(network) {
+        if can_win && self.is_split(network) && network.leader_in(self.term).is_none() {
             let timed_out = |one: &&Candidate| matches!(one.why, RoleReason::ElectionTimeout { .. });
             let votes: Vec<_> = asked.iter().map(|one| (one.node, one.votes.len() + 1)).collect();
             return LineContent {

@@ -218,17 +218,11 @@ pub(super) const CLAIMS: &[Claim] = &[
     }))),
     (Plain, "N sent what they missed", are_several),
     (Effect, "N has repaired N's log", |c| has_lost_entry_in_sight(c, c.node(1), c.node(0))),
-    (Plain, "N's CMD in entry # was never committed(, so it is replaced)?", |c| {
-        let mut copies = c.facts.0.node_ids().flat_map(|node| c.facts.copies(node, c.command()));
-        // A retry can get the same index in a later term.
-        let struck = c.facts.events(c.node(0)).find_map(|event| match event {
-            Event::Truncated { last, .. } => Some(last.term),
-            _ => None,
-        });
-        !copies.any(|entry| entry.committed_by_leader && entry.id.index.0 == c.number(0) && Some(entry.id.term) <= struck)
+    (Plain, "N's CMD in entry # was never committed, so it is replaced", was_struck_uncommitted),
+    (Plain, "N's CMD in entry # was never committed, but the client's retry was", |c| {
+        was_struck_uncommitted(c) && (c.facts.is_committed(c.command()) || c.facts.has_snapshot())
     }),
     (Plain, "N's CMD was never committed, so nobody was promised it", |c| !c.facts.is_committed(c.command())),
-    (Plain, "The client's retry was", |c| c.facts.is_committed(c.command()) || c.facts.has_snapshot()),
     (Plain, "They agreed up to entry #, so N replaced the rest", |c| truncated_from(c, c.number(0) + 1)),
     (Plain, "They differed from the first entry on, so N replaced its whole log", |c| truncated_from(c, 1)),
 
@@ -348,6 +342,22 @@ fn has_campaigned(c: &Case, node: NodeId) -> bool {
 }
 
 /// With a switch off or a wiped disk, a term can have several elections, and the clause is about the latest.
+fn was_struck_uncommitted(c: &Case) -> bool {
+    let mut copies = c
+        .facts
+        .0
+        .node_ids()
+        .flat_map(|node| c.facts.copies(node, c.command()));
+    // A retry can get the same index in a later term.
+    let struck = c.facts.events(c.node(0)).find_map(|event| match event {
+        Event::Truncated { last, .. } => Some(last.term),
+        _ => None,
+    });
+    !copies.any(|entry| {
+        entry.committed_by_leader && entry.id.index.0 == c.number(0) && Some(entry.id.term) <= struck
+    })
+}
+
 fn has_won_election(c: &Case, node: NodeId) -> bool {
     let latest = c.facts.events(node).find_map(|event| match event {
         Event::RoleChanged { to, term, .. } if term.0 == c.number(0) => {

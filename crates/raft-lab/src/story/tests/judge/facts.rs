@@ -120,7 +120,8 @@ impl<'a> Facts<'a> {
 
     pub(crate) fn is_committed(self, command: &str) -> bool {
         let mut copies = self.0.node_ids().flat_map(|node| self.copies(node, command));
-        copies.any(|entry| entry.committed_by_leader)
+        // With a rewritten rule, a leader can commit a second entry at an index. The simulator marks only the first.
+        copies.any(|entry| entry.committed_by_leader || entry.committed)
     }
 
     /// A snapshot hides which commands were committed.
