@@ -6,6 +6,8 @@
 
 mod parse;
 
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -17,7 +19,7 @@ use anyhow::{Context, Result, bail, ensure};
 use crate::shell::{cmd, root, sh, target};
 use parse::{Change, Mistake, Target};
 
-/// A test that takes longer counts as failed, because a mistake can cause an endless loop.
+/// A mistake can cause an endless loop. So a test counts as failed if it takes this much longer than twice its usual time.
 const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Checks the mistakes whose names begin with a word in `only`, or all mistakes if `only` is empty.
@@ -33,13 +35,16 @@ pub(crate) fn check(only: &[String]) -> Result<()> {
         .collect();
     println!("The tests without any mistake:");
     let binaries = copy.build()?;
-    for mistake in &chosen {
-        for test in &mistake.tests {
+    let mut timeouts = HashMap::new();
+    for test in chosen.iter().flat_map(|mistake| &mistake.tests) {
+        if let Entry::Vacant(timeout) = timeouts.entry(&test.name) {
+            let started = Instant::now();
             ensure!(
-                binaries.passes(test)?,
+                binaries.passes(test, Duration::MAX)?,
                 "`{}` fails even without a mistake",
                 test.name
             );
+            timeout.insert(2 * started.elapsed() + TEST_TIMEOUT);
         }
     }
     println!("  all pass\nThe tests with each mistake:");
@@ -47,7 +52,10 @@ pub(crate) fn check(only: &[String]) -> Result<()> {
     for mistake in &chosen {
         let started = Instant::now();
         let result = copy.with(mistake, |binaries| {
-            let passed = mistake.tests.iter().map(|test| binaries.passes(test));
+            let passed = mistake
+                .tests
+                .iter()
+                .map(|test| binaries.passes(test, timeouts[&test.name]));
             passed.collect::<Result<Vec<_>, _>>()
         });
         let caught = match result {
@@ -243,7 +251,7 @@ struct TestBinaries {
 }
 
 impl TestBinaries {
-    fn passes(&self, test: &Target) -> Result<bool> {
+    fn passes(&self, test: &Target, timeout: Duration) -> Result<bool> {
         let program = if test.in_lib { &self.lib } else { &self.core };
         let output = program.with_extension("output");
         let file = fs::File::create(&output)?;
@@ -260,7 +268,7 @@ impl TestBinaries {
             if let Ok(Some(status)) = child.try_wait() {
                 break status;
             }
-            if started.elapsed() > TEST_TIMEOUT {
+            if started.elapsed() > timeout {
                 let _ = child.kill();
                 let _ = child.wait();
                 return Ok(false);

@@ -47,6 +47,9 @@ fn core_without_extensions_behaves_like_model_of_figure_2() {
     let mut findings = Findings::default();
     for seed in sweep::sample(0..200) {
         Run::new(seed, &mut findings).play();
+        if !findings.differences.is_empty() {
+            break;
+        }
     }
 
     let differences: String = findings.differences.into_values().collect();
