@@ -164,8 +164,9 @@ test("a repair shows nextIndex, and marks the column of the struck entry", long,
   const [cell, band] = [(await struck.boundingBox())!, (await page.locator(".named-column").boundingBox())!];
   expect(band.x < cell.x && cell.x + cell.width < band.x + band.width).toBe(true);
   const index = await page.locator(".named-column").getAttribute("data-named");
-  const widths = await page.locator(`[data-tile][data-index="${index}"] .entry-body`).evaluateAll((all) => all.map((body) => body.getAttribute("width")));
-  expect(new Set(widths).size, "the same entry has one width in all rows").toBe(1);
+  const bodies = page.locator(`.board [data-index="${index}"] .entry-body`).or(struck.locator(".entry-body"));
+  const spans = await bodies.evaluateAll((all) => all.map((body) => `${body.getAttribute("x")} ${body.getAttribute("width")}`));
+  expect(new Set(spans).size, "all entries of an index fill one column, also the struck one").toBe(1);
   await page.screenshot({ path: "results/screens/lab-repair.png", animations: "disabled" });
   await expect(page.locator(".row-state", { hasText: "x=8" })).toHaveCount(5);
   await expect(page.locator("[data-second-client]")).toHaveCount(0, { timeout: 60_000 });

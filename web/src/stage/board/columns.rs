@@ -17,8 +17,6 @@ pub(crate) struct Column {
     /// The left edge and the width with the gap, in pixels.
     pub(crate) offset: u32,
     pub(crate) width: u32,
-    /// The part of that width for an overwritten entry beside its replacement.
-    pub(crate) lost_width: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +42,6 @@ pub(crate) struct Need {
     pub(crate) kind: Kind,
     /// Zero if a lesson hides them.
     pub(crate) width: u32,
-    pub(crate) lost_width: u32,
     /// True if they are folded before older entries are.
     pub(crate) folds_first: bool,
 }
@@ -54,7 +51,6 @@ impl Need {
         Self {
             kind,
             width,
-            lost_width: 0,
             folds_first: false,
         }
     }
@@ -113,17 +109,11 @@ impl<'a> Chooser<'a> {
         (right_edge(&columns) <= self.widths.room).then_some(columns)
     }
 
-    /// Keeps the widths of the `drawn` columns. An overwritten entry then takes its room from its replacement.
+    /// Keeps the widths of the `drawn` columns.
     pub(super) fn freeze(&mut self, drawn: &[Column]) {
         for column in drawn.iter().filter(|column| !column.is_folded()) {
-            let index = *column.indices.start();
-            let need = self.need(index);
-            let lost_width = match need.lost_width {
-                0 => 0,
-                _ => column.width - need.width.min(column.width / 2),
-            };
-            let frozen = Need::new(column.kind, column.width - lost_width);
-            self.needs.insert(index, Need { lost_width, ..frozen });
+            let frozen = Need::new(column.kind, column.width);
+            self.needs.insert(*column.indices.start(), frozen);
         }
     }
 
@@ -214,10 +204,7 @@ impl<'a> Chooser<'a> {
             self.widths.fold
         };
         let is_short = upto < from + ENTRIES_IN_PLACE_OF_FOLD_MAX;
-        let needed = |index| {
-            let need = self.need(index);
-            need.width + need.lost_width
-        };
+        let needed = |index| self.need(index).width;
         if is_short && (from..=upto).map(needed).sum::<u32>() <= width {
             (from..=upto).for_each(|index| self.push_entry(columns, index));
         } else {
@@ -243,8 +230,7 @@ fn push(columns: &mut Vec<Column>, indices: RangeInclusive<u64>, need: Need) {
         indices,
         kind: need.kind,
         offset: right_edge(columns),
-        width: need.width + need.lost_width,
-        lost_width: need.lost_width,
+        width: need.width,
     });
 }
 
@@ -329,10 +315,7 @@ mod tests {
     #[test]
     fn frozen_columns_keep_their_places_when_an_entry_is_overwritten() {
         let drawn = Chooser::new(widths(300), 12, &mixed).whole().unwrap();
-        let repaired = |index| Need {
-            lost_width: if index == 5 { 35 } else { 0 },
-            ..tile(index)
-        };
+        let repaired = |index| mixed(index + 1);
         let mut chooser = Chooser::new(widths(300), 12, &repaired);
         chooser.freeze(&drawn);
         let columns = chooser.whole().unwrap();
@@ -342,7 +325,6 @@ mod tests {
                 .zip(&drawn)
                 .all(|(new, old)| new.offset == old.offset)
         );
-        assert_eq!(columns[4].lost_width, 25);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The positions of a table's cells on the board.
 
 use crate::stage::board::cell::{Cell, Content, Status};
-use crate::stage::board::columns::{Column, Kind};
+use crate::stage::board::columns::Column;
 use crate::stage::board::grid::Grid;
 use crate::stage::board::table::{self, Table};
 use crate::ui::geometry::Rect;
@@ -14,6 +14,11 @@ const HALF_TILE_GAP: f64 = 1.5;
 const PROGRESS_LINE_HEIGHT: f64 = 10.0;
 /// The part of a fold's column for the entries before those of a log, or after them.
 const MISSING_SHARE: f64 = 0.35;
+/// The part of a row's height that an entry keeps while the one that it has replaced is shown.
+const REPLACEMENT_SHARE: f64 = 0.52;
+/// Half the gap between these two, and how far they reach beyond their row.
+const HALF_STACK_GAP: f64 = 1.0;
+const STACK_OVERHANG: f64 = 1.0;
 
 pub(super) struct Geometry<'a> {
     pub(super) grid: Grid,
@@ -103,7 +108,8 @@ impl Geometry<'_> {
         Some(self.area_in(self.column(cell.index)?, node, cell))
     }
 
-    /// An entry has the same size in each row, even if one of them also shows the entry that it has replaced. A fold leaves room for what its log lacks.
+    /// An entry fills its column, because a log has no holes. One that was just replaced lies below its replacement, at
+    /// the same index. A fold leaves room for what its log lacks.
     pub(super) fn area_in(&self, column: &Column, node: NodeId, cell: &Cell) -> Rect {
         let (left, right) = self.span(column);
         let mut area = Rect {
@@ -123,24 +129,15 @@ impl Geometry<'_> {
             } else {
                 0.0
             };
-        } else if column.kind == Kind::Term {
-            let middle = area.centre().x;
-            match (cell.shares_column, cell.status) {
-                (false, _) => {}
-                (true, Status::Lost) => area.left = middle + 0.75,
-                (true, _) => area.right = middle - 0.75,
+        } else if cell.shares_column {
+            let border = area.top + area.height() * REPLACEMENT_SHARE;
+            if cell.status == Status::Lost {
+                area.top = border + HALF_STACK_GAP;
+                area.bottom += STACK_OVERHANG;
+            } else {
+                area.top -= STACK_OVERHANG;
+                area.bottom = border - HALF_STACK_GAP;
             }
-        } else {
-            let own = column.width - column.lost_width;
-            let mut width = own;
-            if cell.shares_column && cell.status == Status::Lost {
-                area.left += f64::from(own) * self.scale();
-                width = column.lost_width;
-            }
-            if cell.kind == Kind::Tile {
-                width = width.min(self.table.widths.of_tile(cell.term));
-            }
-            area.right = area.left + f64::from(width) * self.scale() - 2.0 * self.half_gap();
         }
         area
     }

@@ -30,7 +30,6 @@ pub(super) struct RowSvg {
     fixed: Element,
     moving: Element,
     lag: Option<Element>,
-    joins: Vec<Element>,
     head: LastDrawn<(RowHeader, bool)>,
     /// The cells, by the first index of their column.
     cells: SortedMap<u64, DrawnCell>,
@@ -60,7 +59,6 @@ impl RowSvg {
             fixed: add(&group, "g", ""),
             moving: add(&group, "g", ""),
             lag: None,
-            joins: Vec::new(),
             group,
             head: LastDrawn::nothing(),
             cells: SortedMap::new(),
@@ -117,8 +115,6 @@ impl RowSvg {
         }
         old.values().for_each(|gone| gone.shapes.group.remove());
         self.draw_lag(row, geometry);
-        self.joins.drain(..).for_each(|old| old.remove());
-        self.joins = draw_joins([&self.fixed, &self.moving], row, geometry);
     }
 
     /// Puts a cell behind the previous one, because a screen reader reads them in that order.
@@ -222,28 +218,6 @@ impl DrawnCell {
         set(group, "aria-label", &format!("{label}{separator}{description}"));
         self.cell = cell.clone();
     }
-}
-
-/// Joins a cell that does not fill its column to the next one, because a log has no holes. The `layers` are for columns
-/// that stay in place, and for those that slide.
-pub(super) fn draw_joins(layers: [&Element; 2], row: &Row, geometry: &Geometry) -> Vec<Element> {
-    let join = |pair: &[Cell]| {
-        let column = geometry
-            .column(pair[0].index)
-            .filter(|column| column.kind != Kind::Tile || column.lost_width > 0)?;
-        let area = geometry.area_in(column, row.head.node, &pair[0]);
-        let end = geometry.span(column).1;
-        (!pair[0].shares_column && area.right + 1.0 < end).then_some(())?;
-        let line = add(layers[usize::from(geometry.table.slides(column))], "line", "join");
-        let y = area.centre().y;
-        set_line(
-            &line,
-            Point::new(area.right + 1.0, y),
-            Point::new(end + 2.0 * geometry.half_gap() - 1.0, y),
-        );
-        Some(line)
-    };
-    row.cells.windows(2).filter_map(join).collect()
 }
 
 /// Draws everything but the cells into `backdrop`, which is the first child of the row's `group`.

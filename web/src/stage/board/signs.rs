@@ -110,6 +110,7 @@ impl CellSvg {
         set(group, "data-hue", &hue(cell.term).to_string());
         set_flag(group, "data-fold", cell.kind == Kind::Fold);
         set_flag(group, "data-tile", cell.kind == Kind::Tile);
+        set_flag(group, "data-stacked", cell.shares_column);
         set_flag(group, "data-only-term", cell.kind == Kind::Term);
         set_rect(
             &self.body,

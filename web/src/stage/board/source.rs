@@ -109,11 +109,7 @@ impl<'a> Source<'a> {
                 let words = self.lost_words(index, lost);
                 (width(lost.term, words.as_ref()), words.is_some())
             });
-            match (&entry, lost) {
-                (Some(_), Some((width, _))) => need.lost_width = need.lost_width.max(width),
-                (None, Some((width, _))) => need.width = need.width.max(width),
-                (_, None) => {}
-            }
+            need.width = need.width.max(lost.map_or(0, |(width, _)| width));
             let is_new = |entry: &EntryView| {
                 (seen.iter()).all(|other| (other.id, &other.text) != (entry.id, &entry.text))
             };

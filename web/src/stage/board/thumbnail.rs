@@ -59,7 +59,7 @@ impl Thumbnail {
         let (table, board) = (&self.table, make("g", "board"));
         let geometry = Geometry { grid, table };
         headings::draw(&board, &geometry);
-        for row @ Row { head, cells } in self.rows() {
+        for Row { head, cells } in self.rows() {
             let group = add(&board, "g", "");
             set(&group, "data-row", &head.name.to_string());
             row::draw_head(&group, &add(&group, "g", ""), head, &geometry);
@@ -68,7 +68,6 @@ impl Thumbnail {
                     CellSvg::new(&group).draw(cell, rect);
                 }
             }
-            row::draw_joins([&group; 2], row, &geometry);
             remarks::frame_broken(&group, &geometry, head);
         }
         board
