@@ -38,3 +38,13 @@ test("a table runs with Figure 2 only until the visitor chooses the extensions",
   await expect(lab.command("back-to-table")).toBeVisible();
   await expect(label(page)).toHaveCount(0);
 });
+
+test("the list of recent runs says which of them had Figure 2 only", async ({ lab, page }) => {
+  for (const query of ["seed=7&raft=figure-2", "seed=8", "seed=9"]) {
+    await page.goto(`./?${query}&speed=1`);
+    await lab.nodeCommand("B", "stop");
+  }
+  await lab.choose("recent-runs");
+  await expect(page.locator('[data-recent="7"]')).toContainText("Figure 2 only");
+  await expect(page.locator('[data-recent="8"]')).toContainText(/1 action(?!.*Figure)/);
+});

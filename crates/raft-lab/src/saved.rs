@@ -248,6 +248,11 @@ impl Recent {
         })
     }
 
+    pub fn is_figure_2_only(&self) -> bool {
+        let has_choice = |run: Recording| without_choice(&run.actions).count() < run.actions.len();
+        self.recording().is_some_and(has_choice)
+    }
+
     /// Parses the recording. Returns `None` if it is invalid.
     pub fn recording(&self) -> Option<Recording> {
         Recording::from_letters(&self.encoded).ok()

@@ -5,6 +5,8 @@ use crate::features::autosave::texts;
 use crate::i18n::{self, Language, language};
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
+use raft_lab::conditions::texts::variant;
+use raft_lab::conditions::variant::Variant;
 use raft_lab::saved::Recent;
 use yew::prelude::*;
 
@@ -39,7 +41,10 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
                     html! {
                         <li class="branch" key={started_at} data-recent={format!("{:x}", run.seed)}>
                             <p><b>{ &when }</b></p>
-                            <p class="quiet">{ texts::recent_run(run.seed, run.nodes, run.actions) }</p>
+                            <p class="quiet">
+                                { texts::recent_run(run.seed, run.nodes, run.actions) }
+                                if run.is_figure_2_only() { { format!(" \u{b7} {}", variant(Variant::Figure2Only).now()) } }
+                            </p>
                             <div class="actions">
                                 { button("recent-open", texts::RECENT_OPEN, props.onopen.clone()) }
                                 { button("recent-forget", texts::RECENT_FORGET, props.onforget.clone()) }
