@@ -144,6 +144,22 @@ test.describe("by touch", () => {
     await expect(parts(page)).toHaveCount(0);
   });
 
+  test("the parts leave all logs in sight, and a name in them opens the glossary", async ({ lab, page }) => {
+    await page.goto("./#tour/partition/one-truth");
+    await tap(page, lab.command("open-in-lab"));
+    await expect(page.locator('[data-check="delete"]')).toBeVisible();
+    const isOnTop = (cell: Element) => {
+      const { x, y, width, height } = cell.getBoundingClientRect();
+      return cell.contains(document.elementFromPoint(x + width / 2, y + height - 2));
+    };
+    for (const node of "ABCDE") await expect.poll(() => lab.entry(node, 1).evaluate(isOnTop), node).toBe(true);
+    await expect(parts(page)).toBeInViewport({ ratio: 0.99 });
+    await tap(page, parts(page).locator("dfn", { hasText: "lastNewIndex" }));
+    await expect(page.locator('[data-dialog="glossary"] [aria-current] dt')).toHaveText("lastNewIndex");
+    await page.keyboard.press("Escape");
+    await expect(page.locator('[data-check="delete"]')).toBeVisible();
+  });
+
   for (const language of ["en", "de"])
     test(`the parts keep their places from a timeout to a vote: ${language}`, async ({ lab, page }) => {
       await begin(lab, `&lang=${language}`);

@@ -7,11 +7,12 @@ use raft_sim::edits::Value;
 use raft_sim::story::rule_value;
 use yew::prelude::*;
 
-pub fn clauses(rows: &[ClauseRow]) -> Html {
-    html! { <ul class="clauses">{ for rows.iter().map(clause) }</ul> }
+/// `formula` renders the text of a clause.
+pub fn clauses(rows: &[ClauseRow], formula: fn(&str) -> Html) -> Html {
+    html! { <ul class="clauses">{ for rows.iter().map(|row| clause(row, formula)) }</ul> }
 }
 
-fn clause(row: &ClauseRow) -> Html {
+fn clause(row: &ClauseRow, formula: fn(&str) -> Html) -> Html {
     let values = row.evaluated.as_ref().map(|(values, result)| {
         let mark = match result {
             Value::Bool(true) => sign("sign sign-holds", Icon::Tick, i18n::IS_TRUE.now()),
@@ -26,7 +27,7 @@ fn clause(row: &ClauseRow) -> Html {
     let (first, rest) = row
         .text
         .split_at(row.text.find(" or ").map_or(row.text.len(), |at| at + 1));
-    html! { <li><@{tag}>{ first }<span class="alternative">{ rest }</span></@>{ values }</li> }
+    html! { <li><@{tag}>{ formula(first) }<span class="alternative">{ formula(rest) }</span></@>{ values }</li> }
 }
 
 fn sign(class: &'static str, icon: Icon, meaning: &'static str) -> Html {

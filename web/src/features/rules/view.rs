@@ -73,7 +73,7 @@ impl RulesPanel {
             if let Some((_, typed)) = self.typed.as_ref().filter(|(read, _)| read.rule() == rule && read.is_same_as(&expression)) {
                 <p class="rule-mistake" data-read-as="">{ texts::typed(typed) }</p>
             }
-            { clauses(&rows) }
+            { clauses(&rows, |text| text.into()) }
             // A link of an earlier version keeps the reading of that version.
             if let Some(text) = expression.read_as() { { read_as(&text) } }
             if can_edit { { self.editing_view(page, rule) } }

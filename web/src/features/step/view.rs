@@ -3,6 +3,7 @@
 use crate::browser;
 use crate::features::page::Page;
 use crate::features::request::Request;
+use crate::features::step::names::{self, linked};
 use crate::features::step::texts;
 use crate::i18n::Text;
 use crate::ui::clauses::clauses;
@@ -40,7 +41,7 @@ fn variable(name: &str, from: &[String], value: &str) -> Html {
     element(
         "span",
         VERBATIM,
-        vec![before.into(), text("b", "", value), " ".into()],
+        vec![linked(&before), text("b", "", value), " ".into()],
     )
 }
 
@@ -52,7 +53,7 @@ fn check_view(check: &Check, page: &Page) -> Html {
             if check.decision.is_some() && can_change_rules(page.lab) && !page.layout.slides {
                 <button type="button" data-command="rewrite-rule" onclick={page.on(move |_| Request::EditRule(rule))}>{ texts::REWRITE.now() }</button>
             }
-            { element("div", VERBATIM, vec![clauses(&check.clauses)]) }
+            { element("div", VERBATIM, vec![clauses(&check.clauses, linked)]) }
         </div>
     }
 }
@@ -94,7 +95,7 @@ pub fn parts(step: &Step, page: &Page) -> Html {
         changes.push(variable(&change.name(), &change.from, &change.to));
     }
     if !step.outputs.is_empty() {
-        outputs.push(text("p", VERBATIM, &step.outputs.join("; ")));
+        outputs.push(element("p", VERBATIM, vec![linked(&step.outputs.join("; "))]));
     }
     // Long fields begin beside the title, so that two lines are still enough.
     let is_long = step
@@ -110,7 +111,8 @@ pub fn parts(step: &Step, page: &Page) -> Html {
         },
         fields,
     );
-    let input = vec![text("b", "verbatim step-input", &step.input), " ".into(), fields];
+    let title = element("b", "verbatim step-input", vec![linked(&step.input)]);
+    let input = vec![title, " ".into(), fields];
     let label = |label: Text| text("dt", "", label.now());
     let parts = vec![
         part(text("dt", VERBATIM, &step.receiver), input, texts::NOTHING),
@@ -118,7 +120,7 @@ pub fn parts(step: &Step, page: &Page) -> Html {
         part(label(texts::CHANGES), changes, texts::NOTHING),
         part(label(texts::THEN), outputs, texts::NOTHING),
     ];
-    translatable(element("dl", "step-parts", parts))
+    translatable(html! { <dl class="step-parts" onclick={names::onclick(page)}>{ for parts }</dl> })
 }
 
 /// The button that covers the caption of a phone, and opens or closes the parts.
