@@ -2,7 +2,8 @@
 //!
 //! A translator replaces, merges and reorders text nodes, so yew must neither update one nor insert a node before
 //! one. Each text therefore has an element of its own, which is replaced when the text changes. What a component
-//! draws either passes through [`translatable`], or lies under `translate="no"`.
+//! draws either passes through [`translatable`], or lies under `translate="no"`. Within a sentence, use only elements with
+//! `display: inline`: Firefox cuts the sentence at any other.
 
 use std::rc::Rc;
 use yew::prelude::*;
