@@ -158,6 +158,9 @@ test.describe("by touch", () => {
     await expect(page.locator('[data-dialog="glossary"] [aria-current] dt')).toHaveText("lastNewIndex");
     await page.keyboard.press("Escape");
     await expect(page.locator('[data-check="delete"]')).toBeVisible();
+    await tap(page, lab.command("step-details"));
+    await tap(page, page.getByRole("button", { name: "Story", exact: true }));
+    await expect(lab.command("tab-rules"), "Story has its tabs, also at a step").toBeVisible();
   });
 
   for (const language of ["en", "de"])

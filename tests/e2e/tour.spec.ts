@@ -313,6 +313,7 @@ test.describe("with reduced motion", () => {
   test("the camera changes its view without animation @chromium", long, async ({ lab, page }) => {
     await zoomIn(lab);
     await expect(page.locator(".stage-svg[data-near]")).toHaveCount(1);
+    await expect(page.locator(".stage-svg .network"), "a close-up stays off the logs").toHaveCSS("overflow", "hidden");
     const near = await page.locator(".stage-svg .network").first().getAttribute("viewBox");
     // Record the views from before the stop changes until 30 frames after: an animated camera has a new view in each frame.
     type Watch = { views?: Promise<(string | null)[]> };

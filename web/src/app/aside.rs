@@ -214,7 +214,7 @@ impl App {
         if !self.visit.layout.compact || self.shown.step.is_none() {
             return Html::default();
         }
-        let onclick = panel(ctx).reform(|_| side_panel::Msg::Sheet(Panel::Feed));
+        let onclick = panel(ctx).reform(|_| side_panel::Msg::Step);
         step::opener(self.visit.layout.shows(Panel::Feed), onclick)
     }
 

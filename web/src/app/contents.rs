@@ -21,12 +21,14 @@ impl App {
         let has_answer = self.visit.lab.selected().cause().why.is_some();
         let has_challenge = matches!(shown.lesson, Some(LessonPanel::Challenge(_)));
         let has_switch = self.has_writing_switch() && Command::KeepWriting.refusal(&shown.facts).is_none();
+        let has_step_sheet = shown.step.is_some() && sheet == Some(Panel::Feed);
+        let is_comparing = self.controls.comparison.is_open();
         let parts = [
             ("answer", has_answer),
             ("answer-sheet", has_answer && sheet == Some(Panel::Inspector)),
             ("caption", is_full_page && shown.lesson.is_none()),
             ("challenge", has_challenge),
-            ("comparison", self.controls.comparison.is_open()),
+            ("comparison", is_comparing),
             (
                 "link-challenge",
                 has_challenge && challenge::prefers_links(&self.visit.lab),
@@ -43,7 +45,11 @@ impl App {
             ("phone-lab", self.is_phone_lab()),
             ("sheet", sheet.is_some()),
             ("step", shown.step.is_some()),
-            ("step-sheet", shown.step.is_some() && sheet == Some(Panel::Feed)),
+            (
+                "step-beside-logs",
+                has_step_sheet && !layout.sheet_has_tabs && !is_comparing,
+            ),
+            ("step-sheet", has_step_sheet),
             ("writing-switch", has_switch),
         ];
         let mut names = String::new();

@@ -10,6 +10,8 @@ pub enum Msg {
     Tab(Panel),
     /// Open or close a sheet.
     Sheet(Panel),
+    /// Open or close the parts of a step, on a phone.
+    Step,
     Close,
     /// Show older lines of the story.
     Earlier,
@@ -23,6 +25,7 @@ pub fn update(msg: Msg, lab: &mut Lab, layout: &mut Layout) -> Reply {
         }
         Msg::Tab(panel) => layout.show(panel),
         Msg::Sheet(panel) => layout.toggle(panel),
+        Msg::Step => layout.toggle(Panel::Feed),
         Msg::Close => {
             layout.close_panel();
             lab.change(|parts, _| parts.selected.forget_why());
@@ -33,6 +36,7 @@ pub fn update(msg: Msg, lab: &mut Lab, layout: &mut Layout) -> Reply {
         }
         Msg::Earlier => lab.change(|parts, _| parts.narration.show_earlier()),
     }
+    layout.sheet_has_tabs |= matches!(msg, Msg::Tab(_) | Msg::Sheet(_));
     Request::ShowAll.into()
 }
 

@@ -87,6 +87,8 @@ pub struct Layout {
     /// The tab to which closing another one returns.
     pub home_tab: Panel,
     pub sheet: Option<Panel>,
+    /// `true` if the user has asked for the sheet's panel by name, and not for a step in it.
+    pub sheet_has_tabs: bool,
     /// The rule that *Rules* is to open next.
     pub rule: Option<RuleName>,
 }
@@ -102,6 +104,7 @@ impl Layout {
             tab: Panel::Feed,
             home_tab: Panel::Feed,
             sheet: None,
+            sheet_has_tabs: false,
             rule: None,
         }
     }
@@ -117,6 +120,7 @@ impl Layout {
     pub const fn show(&mut self, panel: Panel) {
         if self.compact {
             self.sheet = Some(panel);
+            self.sheet_has_tabs = false;
         } else {
             self.tab = panel;
         }

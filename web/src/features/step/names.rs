@@ -20,18 +20,31 @@ const EXPLAINED_UNDER: [(&str, &str); 8] = [
     ("myLastLogTerm", "lastlogterm"),
 ];
 
+fn is_identifier(name: &str) -> bool {
+    name.chars().skip(1).any(char::is_uppercase)
+}
+
 /// Plain words such as "term" have no link: a step would be full of them.
 fn word_of(name: &str) -> Option<&'static Word> {
     let other = EXPLAINED_UNDER.iter().find(|(known, _)| *known == name);
-    let is_identifier = name.chars().skip(1).any(char::is_uppercase);
     GLOSSARY.iter().find(|word| match other {
         Some((_, under)) => word.name == *under,
-        None => is_identifier && word.name.eq_ignore_ascii_case(name),
+        None => is_identifier(name) && word.name.eq_ignore_ascii_case(name),
     })
 }
 
-/// Marks the names in a text. They take no focus, because a step has dozens; the keyboard finds them in the search.
+/// Marks the names in the clause of a rule.
+pub(super) fn linked_formula(text: &str) -> Html {
+    marked(text, word_of)
+}
+
+/// Marks only names such as `votedFor`, because the text may have a user's key, such as `votes`.
 pub(super) fn linked(text: &str) -> Html {
+    marked(text, |name| word_of(name).filter(|_| is_identifier(name)))
+}
+
+/// The names take no focus, because a step has dozens. The keyboard finds them in the search.
+fn marked(text: &str, word_of: fn(&str) -> Option<&'static Word>) -> Html {
     let mut pieces = Vec::new();
     let mut plain = String::new();
     let is_separator = |char: char| !char.is_alphanumeric();
@@ -49,7 +62,7 @@ pub(super) fn linked(text: &str) -> Html {
     pieces.into_iter().collect()
 }
 
-/// Returns the handler that opens the glossary at a name that [`linked`] has marked.
+/// Returns the handler that opens the glossary at a marked name.
 pub(super) fn onclick(page: &Page) -> Callback<MouseEvent> {
     let open = page.on(|name| Request::Open(Overlay::Glossary(Some(name))));
     Callback::from(move |event: MouseEvent| {

@@ -3,7 +3,7 @@
 use crate::browser;
 use crate::features::page::Page;
 use crate::features::request::Request;
-use crate::features::step::names::{self, linked};
+use crate::features::step::names::{self, linked, linked_formula};
 use crate::features::step::texts;
 use crate::i18n::Text;
 use crate::ui::clauses::clauses;
@@ -53,7 +53,7 @@ fn check_view(check: &Check, page: &Page) -> Html {
             if check.decision.is_some() && can_change_rules(page.lab) && !page.layout.slides {
                 <button type="button" data-command="rewrite-rule" onclick={page.on(move |_| Request::EditRule(rule))}>{ texts::REWRITE.now() }</button>
             }
-            { element("div", VERBATIM, vec![clauses(&check.clauses, linked)]) }
+            { element("div", VERBATIM, vec![clauses(&check.clauses, linked_formula)]) }
         </div>
     }
 }

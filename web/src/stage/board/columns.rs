@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn frozen_columns_keep_their_places_when_an_entry_is_overwritten() {
+    fn frozen_columns_keep_their_places_when_entries_need_other_widths() {
         let drawn = Chooser::new(widths(300), 12, &mixed).whole().unwrap();
         let repaired = |index| mixed(index + 1);
         let mut chooser = Chooser::new(widths(300), 12, &repaired);

@@ -192,12 +192,12 @@ impl CellSvg {
     /// In a low row, the term is a subscript of the command.
     fn write_one_line(&self, cell: &Cell, rect: Rect) {
         let term = cell.term.to_string();
-        let size = (rect.height() * 0.85).min(FONT_SIZE_MIN);
+        let size = rect.height().min(FONT_SIZE_MIN);
         let mut at = Point::new(rect.centre().x, rect.bottom - size * 0.62);
         if !cell.text.is_empty() {
             let taken = count_as_f64(term.len()) * size * CHAR_WIDTH + 3.0;
             let middle = Point::new(at.x - taken / 2.0, rect.centre().y - 0.5);
-            let font = (rect.height() * 0.8).min(12.0);
+            let font = (rect.height() * 0.8).clamp(size, 12.0);
             add_fitted_text(
                 &self.group,
                 "entry-text",

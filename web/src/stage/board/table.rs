@@ -92,7 +92,7 @@ pub(crate) struct RowHeader {
     pub(crate) progress: Option<(u64, u64)>,
     /// The number of entries by which the node has fallen behind.
     pub(crate) behind: Option<u64>,
-    /// Entries that were just overwritten. Each stands beside its replacement.
+    /// Entries that were just overwritten. Each lies below its replacement.
     pub(crate) replaced: Vec<Cell>,
 }
 

@@ -341,7 +341,6 @@ fn has_campaigned(c: &Case, node: NodeId) -> bool {
     campaign_reason(c, node).is_some()
 }
 
-/// With a switch off or a wiped disk, a term can have several elections, and the clause is about the latest.
 fn was_struck_uncommitted(c: &Case) -> bool {
     let mut copies = c
         .facts
@@ -358,6 +357,7 @@ fn was_struck_uncommitted(c: &Case) -> bool {
     })
 }
 
+/// With a switch off or a wiped disk, a term can have several elections, and the clause is about the latest.
 fn has_won_election(c: &Case, node: NodeId) -> bool {
     let latest = c.facts.events(node).find_map(|event| match event {
         Event::RoleChanged { to, term, .. } if term.0 == c.number(0) => {

@@ -119,9 +119,12 @@ impl<'a> Facts<'a> {
     }
 
     pub(crate) fn is_committed(self, command: &str) -> bool {
-        let mut copies = self.0.node_ids().flat_map(|node| self.copies(node, command));
         // With a rewritten rule, a leader can commit a second entry at an index. The simulator marks only the first.
-        copies.any(|entry| entry.committed_by_leader || entry.committed)
+        self.0.node_ids().any(|node| {
+            let is_committed =
+                |entry: &EntryView| entry.committed_by_leader || entry.committed && self.leads(node);
+            self.copies(node, command).iter().any(is_committed)
+        })
     }
 
     /// A snapshot hides which commands were committed.
