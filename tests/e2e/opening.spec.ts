@@ -164,8 +164,9 @@ test("a repair shows nextIndex, and marks the column of the struck entry", long,
   const [cell, band] = [(await struck.boundingBox())!, (await page.locator(".named-column").boundingBox())!];
   expect(band.x < cell.x && cell.x + cell.width < band.x + band.width).toBe(true);
   const index = await page.locator(".named-column").getAttribute("data-named");
-  const replacement = (await struck.locator("xpath=ancestor::*[@data-log]").locator(`[data-index="${index}"] .entry-body`).boundingBox())!;
-  expect(replacement.y + replacement.height, "the struck entry does not hide its replacement").toBeLessThan(cell.y + 1);
+  const replacement = struck.locator("xpath=ancestor::*[@data-log]").locator(`[data-index="${index}"] .entry-body`);
+  const bottom = await replacement.evaluate((body: SVGRectElement) => body.y.baseVal.value + body.height.baseVal.value);
+  expect(bottom, "the struck entry does not hide its replacement").toBeLessThan(Number(await struck.locator(".entry-body").getAttribute("y")));
   const bodies = page.locator(`.board [data-index="${index}"] .entry-body`).or(struck.locator(".entry-body"));
   const spans = await bodies.evaluateAll((all) => all.map((body) => `${body.getAttribute("x")} ${body.getAttribute("width")}`));
   expect(new Set(spans).size, "all entries of an index fill one column, also the struck one").toBe(1);
