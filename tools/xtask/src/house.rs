@@ -1,5 +1,6 @@
 //! This project's own lints, for rules that neither rustc nor clippy can check. Each is a test.
 
+mod contrast;
 mod explanations;
 mod forbidden;
 mod layers;

@@ -1,10 +1,9 @@
 //! Contrast test for the colors in tokens.css: at least 4.5 to 1 for text and 3 to 1 for symbols (WCAG 2.2,
 //! 1.4.3 and 1.4.11), and successive terms that differ without full color vision.
-#![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::BTreeMap;
 
-const TOKENS: &str = include_str!("../styles/tokens.css");
+const TOKENS: &str = include_str!("../../../../web/styles/tokens.css");
 
 /// Text colors, each with its possible backgrounds.
 const TEXT_COLOURS: &[(&str, &[&str])] = &[
