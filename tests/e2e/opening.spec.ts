@@ -87,7 +87,8 @@ for (const [width, height] of [[1366, 650], [390, 664], [667, 375], [844, 390], 
     expect(pressed.filter((name) => name !== "next-sentence")).toEqual(["try-stop", "try-undo", "try-cut", "try-undo", "try-split", "try-undo"]);
   });
 
-test("a double click on an invitation does not press Next, which takes its place", async ({ lab, page }) => {
+// In Firefox, Playwright cannot send the second click of a double click.
+test("a double click on an invitation does not press Next, which takes its place @chromium", async ({ lab, page }) => {
   await arrive(lab);
   const box = (await lab.command("next-sentence").boundingBox())!;
   await lab.skipToInvitation();

@@ -28,8 +28,13 @@ const chromium = {
 const firefox = {
   browserName: "firefox",
   channel: "moz-firefox",
-  // translators.ts starts the translator from Firefox's own window, which needs this flag.
-  launchOptions: { executablePath: process.env.RAFTARIUM_BROWSER ?? "/usr/bin/firefox-esr", args: ["--remote-allow-system-access"] },
+  launchOptions: {
+    executablePath: process.env.RAFTARIUM_BROWSER ?? "/usr/bin/firefox-esr",
+    // translators.ts starts the translator from Firefox's own window, which needs this flag.
+    args: ["--remote-allow-system-access"],
+    // A headless Firefox says that it has no mouse. 6 is a fine pointer that can hover.
+    firefoxUserPrefs: { "ui.primaryPointerCapabilities": 6, "ui.allPointerCapabilities": 6 },
+  },
 } as const;
 const engine = process.env.RAFTARIUM_ENGINE === "firefox" ? firefox : chromium;
 

@@ -31,7 +31,8 @@ test("settings begin with thirteen controls, the menu has ten items, and there a
 });
 
 test("details begin with the variables of figure 2, and repeat no button of the menu", async ({ lab, page }) => {
-  const buttons = page.locator('[data-inspector] button:not([data-ask], [data-event])');
+  // The parts of a step have buttons of their own, which depend on the message that is in flight.
+  const buttons = page.locator('[data-inspector] button:not([data-ask], [data-event], .step-parts *)');
   await lab.open({ seed: "2a", nodes: 7, speed: "1" });
   const leader = await lab.leader();
   await lab.pauseAfter(400);
