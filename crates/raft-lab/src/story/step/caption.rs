@@ -392,12 +392,12 @@ fn reason_of_rule(facts: &Facts<'_>) -> Option<String> {
         {
             texts::copies_do_not_count(LogId::new(core.log().term_at(*matched)?, *matched), core.term().0)
         }
-        Event::Matched { .. } => {
-            let decisions = facts.handled?.decisions.iter();
-            let copies = decisions.filter(|decision| decision.rule == RuleName::Commit);
-            let copies = copies
-                .filter_map(|decision| decision.inputs.get(Name::Copies).number())
-                .max()?;
+        Event::Matched { matched, .. } => {
+            // The leader also tries earlier entries, which may have more copies.
+            let decision = facts.handled?.decisions.iter().find(|decision| {
+                decision.rule == RuleName::Commit && decision.inputs.get(Name::N).number() == Some(matched.0)
+            })?;
+            let copies = decision.inputs.get(Name::Copies).number()?;
             (copies <= voters / 2).then(|| texts::copies_so_far(copies, voters))?
         }
         Event::Appended {
