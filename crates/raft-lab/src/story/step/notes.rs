@@ -62,6 +62,11 @@ pub(super) fn list(facts: &Facts<'_>, checks: &[Check]) -> Vec<String> {
         Some(PacketKind::Raft(MessageKind::PreVote | MessageKind::PreVoteReply)) => Some(texts::PRE_VOTE),
         Some(PacketKind::Raft(MessageKind::Heartbeat)) if is_figure_2_only => Some(texts::ROUND_OF_READ),
         Some(PacketKind::Raft(MessageKind::Heartbeat)) if !is_stale => Some(texts::HEARTBEAT),
+        Some(PacketKind::Raft(MessageKind::AppendEntries))
+            if !is_stale && is_unasked(RuleName::Accept) && begins_in_snapshot(facts) =>
+        {
+            Some(texts::SNAPSHOT)
+        }
         Some(PacketKind::Raft(MessageKind::AppendEntries)) if is_figure_2_only => {
             keeps_tail(facts).then_some(texts::TAIL_STAYS)
         }
@@ -226,4 +231,11 @@ fn advances_next_index(facts: &Facts<'_>) -> bool {
     facts.node_before().zip(after).is_some_and(|(before, after)| {
         (before.status.progress.iter().zip(&after.progress)).any(|(old, new)| old.next < new.next)
     })
+}
+
+/// Returns `true` if a snapshot has replaced the entry before an append, so that there is no term to compare.
+fn begins_in_snapshot(facts: &Facts<'_>) -> bool {
+    let core = facts.node.and_then(|node| facts.earlier.core(node));
+    matches!(facts.message().zip(core), Some((Message::AppendEntries { previous, .. }, core))
+        if previous.index < core.log().base().index)
 }
