@@ -25,7 +25,8 @@ test("a question that a user's lesson lists opens the stop that answers it", asy
   await lab.command("palette").click();
   await page.locator('[data-field="palette"]').pressSequentially("midterm");
   const hit = page.locator(".palette-hit");
-  await expect(hit).toContainText("Learn this by heart.");
+  // The list may still be that of the first letters. Only an array waits until one hit is left.
+  await expect(hit).toHaveText([/Learn this by heart\./]);
   await hit.click();
   await expect(page).toHaveURL(/&stop=two$/);
   await expect(page.locator('[data-tour="mine"]')).toContainText("Learn this by heart.");
