@@ -21,21 +21,50 @@ pub(super) struct EndedFault {
     pub(super) at: Instant,
 }
 
+/// The leader that was stopped last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct LostLeader {
+    node: NodeId,
+    /// When the next leader was elected.
+    pub(super) replaced_at: Option<Instant>,
+}
+
+impl LostLeader {
+    pub(super) const fn new(node: NodeId) -> Self {
+        Self {
+            node,
+            replaced_at: None,
+        }
+    }
+}
+
+/// The fault that is over, but has delayed a write. A client can wait longer than an election and a restart take.
+pub(super) fn cause_of_wait(since: Instant, network: &Network) -> Option<Fault> {
+    if let Some(ended) = network.ended_fault {
+        return Some(ended.fault);
+    }
+    let lost = network.lost_leader.filter(|_| !network.deviates)?;
+    let was_missed = lost.replaced_at.is_none_or(|at| at >= since);
+    (was_missed && network.runs(lost.node)).then_some(Fault::Stop(lost.node))
+}
+
 impl EndedFault {
     /// Returns the fault that matters after an action, given the `network` before it.
     pub(super) fn after(action: &Action, at: Instant, network: &Network) -> Option<Self> {
         let has_leader = network.working_leader().is_some();
+        let lost_leader =
+            (network.lost_leader.filter(|lost| lost.replaced_at.is_none())).map(|lost| lost.node);
         let fault = match *action {
             Action::MendBoth { a, b } if network.has_other_cuts(a, b) => return None,
             Action::MendAll | Action::MendBoth { .. } if network.parts().len() > 1 => Fault::Split,
             Action::MendAll | Action::MendBoth { .. }
-                if network.has_cut_leader() || !has_leader && network.lost_leader.is_none() =>
+                if network.has_cut_leader() || !has_leader && lost_leader.is_none() =>
             {
                 Fault::CutLink
             }
-            Action::MendAll | Action::MendBoth { .. } if !has_leader => Fault::Stop(network.lost_leader?),
+            Action::MendAll | Action::MendBoth { .. } if !has_leader => Fault::Stop(lost_leader?),
             Action::Restart { node } if !has_leader && network.parts().len() == 1 => {
-                Fault::Stop(network.lost_leader.unwrap_or(node))
+                Fault::Stop(lost_leader.unwrap_or(node))
             }
             Action::CutBoth { a, b } if are_followers([a, b], network) => return network.ended_fault,
             Action::Stop { node } if is_spare(node, network) => return network.ended_fault,

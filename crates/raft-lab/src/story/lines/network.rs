@@ -1,6 +1,6 @@
 //! The state of the cluster according to the journal: running nodes, cut links, leaders and voters.
 
-use super::late_effect::EndedFault;
+use super::late_effect::{EndedFault, LostLeader};
 use super::latest_action::LatestAction;
 use super::logs::Logs;
 use crate::story::caption::idle::QUIET_MIN;
@@ -83,8 +83,7 @@ pub(super) struct Network {
     pub(super) logs: Logs,
     /// Nodes that ask for votes or pre-votes.
     campaigning: BTreeSet<NodeId>,
-    /// The leader that has stopped, until another is elected.
-    pub(super) lost_leader: Option<NodeId>,
+    pub(super) lost_leader: Option<LostLeader>,
     pub(super) ended_fault: Option<EndedFault>,
     pub(super) latest_action: LatestAction,
     /// The last time at which the leader changed, or is known to have lacked a majority.
@@ -230,7 +229,8 @@ impl Network {
                 } else {
                     self.paused.remove(&node);
                     self.stopped_leader = self.leaders.remove(&node).map(|term| (node, term));
-                    self.lost_leader = self.stopped_leader.map(|_| node).or(self.lost_leader);
+                    self.lost_leader =
+                        (self.stopped_leader.map(|_| LostLeader::new(node))).or(self.lost_leader);
                     self.campaigning.remove(&node);
                 }
             }
@@ -295,7 +295,9 @@ impl Network {
                 term,
                 ..
             } => {
-                self.lost_leader = None;
+                if let Some(lost) = &mut self.lost_leader {
+                    lost.replaced_at.get_or_insert(self.unrest.until);
+                }
                 if self.is_figure_2_only {
                     self.logs.begin_term(node, *term);
                 }

@@ -3,7 +3,7 @@
 mod texts;
 
 use super::command::texts::command;
-use super::late_effect::Fault;
+use super::late_effect::cause_of_wait;
 use super::network::Network;
 use super::{Line, LineContent};
 use crate::conditions::starts_writing;
@@ -34,8 +34,6 @@ pub(super) struct Traffic {
     is_stalled: bool,
     /// The time at which the writing began, if that was before the first leader.
     early_start: Option<Instant>,
-    /// The leader that was stopped last, and the last time at which it had no successor.
-    lost_leader: Option<(NodeId, Instant)>,
     /// The line of the write that ends an outage. It waits for the line about the outage.
     confirmed: Option<Line>,
     /// The line about the end of the last outage.
@@ -47,9 +45,6 @@ pub(super) struct Traffic {
 impl Traffic {
     /// Notes the requests and snapshots that are routine. Returns `true` for these, which get no line.
     pub(super) fn absorb(&mut self, record: &Record, network: &Network, cluster: &Cluster) -> bool {
-        if let Some(leader) = network.lost_leader {
-            self.lost_leader = Some((leader, record.at));
-        }
         match (&record.what, record.node) {
             (
                 EventKind::Asked {
@@ -129,7 +124,11 @@ impl Traffic {
                 if network.logs.has_committed(*write) || self.is_answered {
                     return None;
                 }
-                texts::stalled(name, self.cause(*since, network), network.has_only_slowed(*since))
+                texts::stalled(
+                    name,
+                    cause_of_wait(*since, network),
+                    network.has_only_slowed(*since),
+                )
             }
             EventKind::WritesResumed { since } => {
                 self.is_stalled = false;
@@ -147,14 +146,6 @@ impl Traffic {
             _ => return None,
         };
         Some(line_of(record, content))
-    }
-
-    /// The fault that is over, but has delayed the write. A client can wait longer than an election and a restart take.
-    fn cause(&self, since: Instant, network: &Network) -> Option<Fault> {
-        let is_back = |(leader, at): &(NodeId, Instant)| *at >= since && network.runs(*leader);
-        let lost_leader = self.lost_leader.filter(is_back).filter(|_| !network.deviates);
-        let ended = network.ended_fault.map(|ended| ended.fault);
-        ended.or(lost_leader.map(|(leader, _)| Fault::Stop(leader)))
     }
 
     /// Returns a line for a routine write that is confirmed.
