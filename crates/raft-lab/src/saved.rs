@@ -7,7 +7,7 @@ use crate::conditions::variant::{Variant, without_choice};
 use crate::history::branches::{Branch, BranchId, Branches, Kind};
 use crate::parts::Parts;
 use crate::playback::clock::Speed;
-use raft_sim::{EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
+use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
 use std::cmp::Reverse;
 
 /// Name and version of the format.
@@ -249,7 +249,7 @@ impl Recent {
     }
 
     pub fn is_figure_2_only(&self) -> bool {
-        let has_choice = |run: Recording| without_choice(&run.actions).count() < run.actions.len();
+        let has_choice = |run: Recording| run.actions.iter().any(|done| done.action == Action::Figure2Only);
         self.recording().is_some_and(has_choice)
     }
 
