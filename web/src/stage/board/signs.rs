@@ -21,6 +21,8 @@ const FONT_SIZE_MIN: f64 = 8.0;
 const READABLE_FONT_SIZE: f64 = 10.0;
 /// From this height, a cell has one line for the command and one for the term.
 const TWO_LINES_MIN_HEIGHT: f64 = 19.0;
+/// The same for a replaced entry and its replacement. In less, the strike would make two lines unreadable.
+const STACKED_TWO_LINES_MIN_HEIGHT: f64 = 26.0;
 /// The distance between the centres of two dots.
 pub(crate) const DOT_SPACING: f64 = 14.0;
 
@@ -74,6 +76,19 @@ fn with_short_key(text: &str, max_chars: usize) -> String {
             .max(max_chars / 3)
             .max(2),
     ) + value
+}
+
+/// The second line of a cell, in the longest wording that fits. Cutting it would take the term's number away.
+fn term_line(cell: &Cell, room: f64) -> String {
+    let spelled = i18n::term(cell.term);
+    let number = cell.term.to_string();
+    let longer = match cell.serial {
+        Some(serial) => vec![format!("#{serial} {spelled}"), format!("#{serial} t{number}")],
+        None if cell.spells_term && cell.kind == Kind::Words => vec![spelled],
+        None => Vec::new(),
+    };
+    let fits = |text: &String| count_as_f64(text.len()) * FONT_SIZE_MIN * CHAR_WIDTH <= room;
+    longer.into_iter().find(fits).unwrap_or(number)
 }
 
 /// A cell of the board. Its elements stay while its status changes, so that CSS can animate the commit.
@@ -157,6 +172,9 @@ impl CellSvg {
                     &cell.term.to_string(),
                 );
             }
+            _ if cell.shares_column && rect.height() < STACKED_TWO_LINES_MIN_HEIGHT => {
+                self.write_one_line(cell, rect);
+            }
             _ if rect.height() >= TWO_LINES_MIN_HEIGHT => self.write_two_lines(cell, rect),
             _ => self.write_one_line(cell, rect),
         }
@@ -177,16 +195,10 @@ impl CellSvg {
             let size = ((height * 0.5).min(14.5), rect.width() - 5.0);
             add_fitted_text(&self.group, "entry-text", at, size, &cell.text);
         }
-        let spelled = i18n::term(cell.term);
-        let fits = count_as_f64(spelled.len()) * FONT_SIZE_MIN * CHAR_WIDTH <= rect.width() - 2.0;
-        let term = match cell.serial {
-            Some(serial) => format!("#{serial} {spelled}"),
-            None if cell.spells_term && cell.kind == Kind::Words && fits => spelled,
-            None => cell.term.to_string(),
-        };
         let at = Point::new(x, rect.bottom - height * 0.25);
-        let size = ((height * 0.38).clamp(FONT_SIZE_MIN, 11.5), rect.width() - 3.5);
-        add_fitted_text(&self.group, "entry-term", at, size, &term);
+        let room = rect.width() - 3.5;
+        let size = ((height * 0.38).clamp(FONT_SIZE_MIN, 11.5), room);
+        add_fitted_text(&self.group, "entry-term", at, size, &term_line(cell, room));
     }
 
     /// In a low row, the term is a subscript of the command.
