@@ -257,3 +257,24 @@ test("the label of matchIndex keeps clear of its square", long, async ({ page })
   const gap = (text: SVGTextElement) => (text.previousElementSibling as SVGPathElement).getBBox().x - text.getBBox().x - text.getBBox().width;
   await expect.poll(() => label.evaluate(gap)).toBeGreaterThan(2);
 });
+
+test("on a phone, a lesson's struck entry is as large as the other entries, and no term is cut off", async ({ lab, page }) => {
+  const heights = (selector: string) => page.locator(selector).evaluateAll((all) => all.map((body) => body.getBoundingClientRect().height));
+  for (const [stop, heightMin] of [["figure-8/replaced", 17], ["partition/one-truth", 11]] as const) {
+    await page.setViewportSize({ width: 390, height: 664 });
+    await page.goto(`./#tour/${stop}`);
+    await expect(page.locator(`[data-stop="${stop.split("/")[1]}"]`)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
+    const struck = await heights('.board [data-status="lost"] .entry-body');
+    const others = await heights(".board .entry:not([data-stacked]) .entry-body");
+    expect(struck, stop).not.toEqual([]);
+    expect(Math.min(...struck), stop).toBeGreaterThan(Math.max(heightMin, 0.9 * Math.min(...others)));
+
+    await lab.command("legend").click();
+    await expect(page.locator(".legend")).toBeVisible();
+    await page.keyboard.press("Escape");
+    await page.setViewportSize({ width: 664, height: 390 });
+    await expect.poll(async () => (await page.locator(".board").boundingBox())!.x).toBeGreaterThan(150);
+    expect((await page.locator(".board .entry-term").allTextContents()).filter((term) => !/\d$/.test(term)), stop).toEqual([]);
+    await expect(page.locator(".course-bar")).toBeInViewport({ ratio: 1 });
+  }
+});

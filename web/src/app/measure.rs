@@ -152,8 +152,13 @@ impl App {
             }
         } else if self.visit.lab.is_in_chapter() || self.has_task() {
             let insets = tour::lesson_insets(&self.visit.lab, self.visit.layout.compact);
+            let is_chapter = self.visit.lab.is_in_chapter() && !self.visit.layout.slides;
             Insets {
-                top: insets.top * zoom(),
+                top: if is_chapter && tour::has_legend_in_header() {
+                    4.0
+                } else {
+                    insets.top * zoom()
+                },
                 ..insets
             }
         } else if self.visit.layout.slides {

@@ -247,10 +247,11 @@ impl BoardSvg {
         let geometry = Geometry { grid, table };
         let slide = self.slide_to(&geometry).filter(|_| is_animated);
         let order = |table: &Table| -> Vec<_> {
+            let geometry = Geometry { grid, table };
             table
                 .rows
                 .iter()
-                .map(|row| (row.head.node, row.head.island))
+                .map(|row| (row.head.node, row.head.island, geometry.has_two_lines(row)))
                 .collect()
         };
         let has_other_colours = hues::separate(&table.neighbouring_terms());

@@ -16,7 +16,7 @@ const PROGRESS_LINE_HEIGHT: f64 = 10.0;
 const MISSING_SHARE: f64 = 0.35;
 /// The part of a row's height that an entry keeps while the one that it has replaced is shown.
 const REPLACEMENT_SHARE: f64 = 0.52;
-/// Half the gap between these two, and how far they reach beyond their row.
+/// Half the gap between these two, and how far they reach beyond a row of one line.
 const HALF_STACK_GAP: f64 = 1.0;
 const STACK_OVERHANG: f64 = 1.0;
 
@@ -67,12 +67,26 @@ impl Geometry<'_> {
         )
     }
 
+    /// In a lesson with low rows, a replaced entry gets a line of its own. In the lab, the rows must stand still.
+    pub(super) fn has_two_lines(&self, row: &table::Row) -> bool {
+        let is_lesson = self.table.is_roomy && !self.table.has_only_terms;
+        is_lesson && !row.head.replaced.is_empty() && !self.grid.has_room_below_cells()
+    }
+
     /// The area of all cells of a node's row.
     pub(super) fn row(&self, node: NodeId) -> Rect {
         let rows = &self.table.rows;
         let at = rows.iter().position(|row| row.head.node == node).unwrap_or(0);
         let island = |row: Option<&table::Row>| row.map_or(0, |row| row.head.island);
-        let (top, bottom) = self.grid.row(at, island(rows.get(at)), island(rows.last()) + 1);
+        let extra_lines = |end: usize| {
+            rows.iter()
+                .take(end)
+                .filter(|row| self.has_two_lines(row))
+                .count()
+        };
+        let lines = at + extra_lines(at)..at + 1 + extra_lines(at + 1);
+        let islands = island(rows.last()) + 1;
+        let (top, bottom) = (self.grid).row(lines, extra_lines(rows.len()), island(rows.get(at)), islands);
         let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
         let bottom = bottom - if has_line { PROGRESS_LINE_HEIGHT } else { 0.0 };
         Rect::new(
@@ -131,11 +145,14 @@ impl Geometry<'_> {
             };
         } else if cell.shares_column {
             let border = area.top + area.height() * REPLACEMENT_SHARE;
+            let has_room =
+                (self.table.rows.iter()).any(|row| row.head.node == node && self.has_two_lines(row));
+            let overhang = if has_room { 0.0 } else { STACK_OVERHANG };
             if cell.status == Status::Lost {
                 area.top = border + HALF_STACK_GAP;
-                area.bottom += STACK_OVERHANG;
+                area.bottom += overhang;
             } else {
-                area.top -= STACK_OVERHANG;
+                area.top -= overhang;
                 area.bottom = border - HALF_STACK_GAP;
             }
         }

@@ -7,6 +7,7 @@ use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::Rect;
 use raft_sim::given::Table;
 use raft_sim::{Cluster, Observed};
+use std::ops::Range;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const ROW_PITCH_MAX: f64 = 54.0;
@@ -168,13 +169,20 @@ impl Grid {
         60.0 + ROW_PITCH_MAX * count_as_f64(rows)
     }
 
-    /// The upper and lower edge of the cells in a row. `island` of `islands` is the row's group, from 0.
-    pub(crate) fn row(&self, row: usize, island: usize, islands: usize) -> (f64, f64) {
+    /// The upper and lower edge of the cells in a row that takes these `lines`. The board has a line for each row, and
+    /// `extra_lines` more. `island` of `islands` is the row's group, from 0.
+    pub(crate) fn row(
+        &self,
+        lines: Range<usize>,
+        extra_lines: usize,
+        island: usize,
+        islands: usize,
+    ) -> (f64, f64) {
         let gaps = ISLAND_GAP * count_as_f64(islands.saturating_sub(1));
-        let pitch = (self.rows_height - gaps).max(0.0) / count_as_f64(self.rows.max(1));
-        let top = self.top + pitch * count_as_f64(row) + ISLAND_GAP * count_as_f64(island);
+        let pitch = (self.rows_height - gaps).max(0.0) / count_as_f64(self.rows.max(1) + extra_lines);
+        let edge = |line: usize| self.top + pitch * count_as_f64(line) + ISLAND_GAP * count_as_f64(island);
         let gap = (pitch * 0.2 - 1.0).clamp(1.0, 9.0);
-        (top + gap / 2.0, top + pitch - gap / 2.0)
+        (edge(lines.start) + gap / 2.0, edge(lines.end) - gap / 2.0)
     }
 
     pub(crate) fn rows_area(&self) -> Rect {
