@@ -408,6 +408,8 @@ test("redrawing a log of 10,000 entries costs little more than redrawing a short
     await lab.open({ seed: count.toString(16), speed: "1" });
     await lab.pause();
     await drop(lab, [{ name: "long.json", content: recording(count) }]);
+    // The file opens later, and closes any dialog.
+    await expect(page.locator("[data-notice]")).toContainText("another version", { timeout: 60_000 });
     await lab.command("live").click();
     const newest = page.locator('[data-log="B"] [data-index]:not([data-fold])').last();
     await expect.poll(async () => Number(await newest.getAttribute("data-index")), { timeout: 60_000 }).toBeGreaterThanOrEqual(count);
