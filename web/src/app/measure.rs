@@ -70,6 +70,13 @@ impl App {
         self.is_interactive() && !self.visit.lab.is_in_lesson() && !self.is_live()
     }
 
+    /// On a low phone, a chapter's logs need the row of the legend's button. The narrowest header has no room for it.
+    pub(super) fn has_legend_in_header(&self) -> bool {
+        self.visit.lab.is_in_chapter()
+            && !self.visit.layout.slides
+            && browser::matches("(350px <= width < 460px) and (height < 760px)")
+    }
+
     fn has_tall_panel(&self) -> bool {
         [Panel::Spacetime, Panel::Legend, Panel::Settings]
             .into_iter()
@@ -152,9 +159,8 @@ impl App {
             }
         } else if self.visit.lab.is_in_chapter() || self.has_task() {
             let insets = tour::lesson_insets(&self.visit.lab, self.visit.layout.compact);
-            let is_chapter = self.visit.lab.is_in_chapter() && !self.visit.layout.slides;
             Insets {
-                top: if is_chapter && tour::has_legend_in_header() {
+                top: if self.has_legend_in_header() {
                     4.0
                 } else {
                     insets.top * zoom()

@@ -83,7 +83,7 @@ impl App {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
                         section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
-                        hides_share={is_before_fault} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
+                        hides_share={is_before_fault} has_legend={self.has_legend_in_header()} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
@@ -168,7 +168,7 @@ impl App {
                                            class={classes!("scene", (!self.shown.facts.in_lesson).then_some("strong"))} />
                         }
                         if is_phone_lab && !has_message_buttons { { self.sheet_button(ctx, "tool") } }
-                        { tool(Command::Legend, Icon::Legend) }
+                        if !self.has_legend_in_header() { { tool(Command::Legend, Icon::Legend) } }
                     </div>
                 </div>
                 }

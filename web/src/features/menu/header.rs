@@ -43,6 +43,8 @@ pub struct HeaderProps {
     pub section: Option<Section>,
     /// The opening has nothing to share before its first fault.
     pub hides_share: bool,
+    /// `true` if the stage has no room for the legend's button.
+    pub has_legend: bool,
     pub address_of: AddressOf,
     pub onsection: Callback<Section>,
     pub oncommand: Callback<Command>,
@@ -67,6 +69,9 @@ pub fn Header(props: &HeaderProps) -> Html {
                 <p class="unseen">{ i18n::SEED }{ " " }<code data-seed="">{ format!("{:x}", props.seed) }</code></p>
             }
             <div class="top-right">
+                if props.has_legend {
+                    <CommandButton command={Command::Legend} icon={Some(Icon::Legend)} class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
+                }
                 <CommandButton command={Command::Palette} icon={Some(Icon::Search)} icon_only={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH.now()))}
                                class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
                 <CommandButton command={Command::Share} icon={props.compact.then_some(Icon::Share)} icon_only={props.compact}

@@ -1,6 +1,6 @@
 //! The tour and the challenges on the page: their buttons and keys.
 
-use crate::browser::{matches, window_height};
+use crate::browser::window_height;
 use crate::features::command_button::{command_button, command_button_on};
 use crate::features::layout::{FullPage, Overlay, StripOf, zoom};
 use crate::features::page::Page;
@@ -178,11 +178,6 @@ pub fn key_of_page(pressed: &str, lab: &Lab) -> Option<Press> {
 /// Returns false in a lesson that does not need the client's command field.
 pub fn has_form(lab: &Lab) -> bool {
     !lab.presentation().hides_command_field
-}
-
-/// Returns true on a low phone, where a chapter's stage needs the row of the legend's button. style.css has the same query.
-pub fn has_legend_in_header() -> bool {
-    matches("(350px <= width < 460px) and (height < 760px)")
 }
 
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.
