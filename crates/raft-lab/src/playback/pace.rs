@@ -27,7 +27,7 @@ const SLOWDOWN_MAX: u64 = 10;
 const SKIP_MAX: Micros = Micros::from_millis(12);
 /// How much faster than usual a wait may pass.
 const SPEEDUP_MAX: u64 = 8;
-/// The same while the next candidate is beyond the lookahead, as with the timeouts of a slow network.
+/// The same for a wait that outlasts the lookahead, as with the timeouts of a slow network.
 const LONG_WAIT_SPEEDUP: u64 = 24;
 /// How far the copy of the run is played.
 const LOOKAHEAD: Micros = Micros::from_millis(600);
@@ -136,6 +136,8 @@ pub struct Pace {
     reading_micros: u64,
     /// Wall time for which the first caption was in sight before the first frame.
     pub(super) read_before: u64,
+    /// `true` from when the next candidate is beyond the lookahead, until it comes.
+    is_in_long_wait: bool,
     /// The latest sentences, without their names and numbers.
     recent: VecDeque<String>,
 }
@@ -155,10 +157,12 @@ impl Pace {
         self.look_ahead(run, feed, script);
         let remaining = self.forecast.until.since(now).0;
         let is_quick = self.forecast.has_news && only_timers_run(run.cluster()) || feed.is_walking_back();
-        let speedup = match is_quick {
-            true => SPEEDUP_MAX,
-            false if !self.forecast.changes && awaits_candidate(run.cluster()) => LONG_WAIT_SPEEDUP,
-            false => 1,
+        self.is_in_long_wait =
+            (self.is_in_long_wait || !self.forecast.changes) && awaits_candidate(run.cluster());
+        let speedup = match (self.is_in_long_wait, is_quick) {
+            (true, _) => LONG_WAIT_SPEEDUP,
+            (false, true) => SPEEDUP_MAX,
+            (false, false) => 1,
         };
         let fastest = usual.0 * speedup;
         let even = (remaining * wall_micros).checked_div(self.reading_micros);
@@ -204,6 +208,7 @@ impl Pace {
                 (false, true) => WAIT_FIRST_MICROS,
                 (false, false) => READING_MAX_MICROS,
             };
+            self.is_in_long_wait = false;
             let read = std::mem::take(&mut self.read_before);
             self.reading_micros = self
                 .reading_time(&forecast.caption)

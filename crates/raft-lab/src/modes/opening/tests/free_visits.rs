@@ -17,8 +17,9 @@ const RARE_COMMAND_VISITS: [u64; 3] = [40064, 516, 659];
 
 /// Visits with Figure 2 only: a change of members fails, a node that is cut off knows of a commit, a disk is wiped
 /// after it has confirmed an entry, three logs lose the same write, a harmless cut follows a split, a slow network
-/// follows a violation, and a client waits until its leader is back.
-const RARE_FIGURE_2_VISITS: [u64; 7] = [50, 180, 700_076, 459, 690, 764, 816];
+/// follows a violation, a client waits until its leader is back, a transfer ends a change of members, and the first
+/// timer of a slow network runs out late.
+const RARE_FIGURE_2_VISITS: [u64; 9] = [50, 180, 700_076, 459, 690, 764, 816, 3_000_053, 3_000_231];
 
 fn seeds(count: u64) -> Range<u64> {
     let first = number_in("RAFTARIUM_FIRST_VISIT").unwrap_or(0);

@@ -47,6 +47,9 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "N adds an empty entry", |c| c.facts.events(c.node(0)).any(|event| matches!(event, Event::Appended { source: AppendSource::TermStart, .. }))),
     (Plain, "Reads and changes of members need a committed entry of its own term", |c| c.facts.0.is_figure_2_only()),
     (Effect, "N gives up the change of members", |c| refused_change(c, c.node(0)).is_some()),
+    (Plain, "It is transferring leadership to N", |c| {
+        c.subject(|node| refused_change(c, node) == Some(&ChangeError::Transferring { to: c.node(0) }))
+    }),
     (Plain, "It ceased to lead before it had committed an entry of its term", |c| {
         c.subject(|node| matches!(refused_change(c, node), Some(ChangeError::NotLeader { .. })))
     }),
