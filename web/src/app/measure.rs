@@ -19,6 +19,8 @@ const BOARD_HEIGHT_FRACTIONS: [f64; 2] = [0.51, 0.38];
 const CARD_LINE_HEIGHTS: [f64; 2] = [30.0, 54.0];
 /// The height of the toolbar in the lab of a phone, in pixels. app/phone-lab.css has the same number.
 const PHONE_TOOLBAR_HEIGHT: f64 = 44.0;
+/// The room above a chapter's nodes if no button is there, in pixels.
+const BARE_TOP_INSET: f64 = 4.0;
 
 /// The number of nodes, and what else decides how much of the stage is covered.
 pub(super) type Framing = (u32, [bool; 14]);
@@ -161,7 +163,7 @@ impl App {
             let insets = tour::lesson_insets(&self.visit.lab, self.visit.layout.compact);
             Insets {
                 top: if self.has_legend_in_header() {
-                    4.0
+                    BARE_TOP_INSET
                 } else {
                     insets.top * zoom()
                 },

@@ -85,8 +85,10 @@ impl Geometry<'_> {
                 .count()
         };
         let lines = at + extra_lines(at)..at + 1 + extra_lines(at + 1);
+        let all_extra_lines = extra_lines(rows.len());
+        let own_island = island(rows.get(at));
         let islands = island(rows.last()) + 1;
-        let (top, bottom) = (self.grid).row(lines, extra_lines(rows.len()), island(rows.get(at)), islands);
+        let (top, bottom) = self.grid.row(lines, all_extra_lines, own_island, islands);
         let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
         let bottom = bottom - if has_line { PROGRESS_LINE_HEIGHT } else { 0.0 };
         Rect::new(
