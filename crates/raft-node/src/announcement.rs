@@ -15,7 +15,7 @@ const CLUSTER_IDENTITY_NODE: NodeId = NodeId(0);
 pub(crate) struct Announcement {
     pub(crate) node: NodeId,
     pub(crate) member: Member,
-    /// The [`Identity::cluster`] that the node had applied. `None` if it runs a version without the handshake.
+    /// The [`Identity::cluster`] that the node had applied. `None` if it has yet to run, and in old logs.
     pub(crate) cluster: Option<u64>,
     /// Only with the identity.
     pub(crate) timeline: Option<Timeline>,

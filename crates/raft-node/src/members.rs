@@ -103,8 +103,6 @@ struct MembersState {
     identity: Identity,
     /// The [`Announcement::cluster`] of each node's latest announcement.
     announced: BTreeMap<NodeId, u64>,
-    /// The nodes that run a version without the handshake.
-    legacy: BTreeSet<NodeId>,
     /// How long it takes to connect to each node.
     connect_stats: BTreeMap<NodeId, ConnectStats>,
 }
@@ -261,7 +259,6 @@ impl Members {
             ..
         }: Announcement,
     ) {
-        let has_run = member.disk != 0;
         if !self.insert(node, member) {
             return;
         }
@@ -271,20 +268,9 @@ impl Members {
             // The node had applied the identity, so it is committed.
             known.identity = known.identity.or(Identity { cluster, backup: 0 });
             known.announced.insert(node, cluster);
-            known.legacy.remove(&node);
         } else {
             known.announced.remove(&node);
-            known.legacy.extend(has_run.then_some(node));
         }
-    }
-
-    pub(crate) fn is_legacy(&self, node: NodeId) -> bool {
-        self.known().legacy.contains(&node)
-    }
-
-    /// Notes that a node runs a version without the handshake, and has accepted this one in another way.
-    pub(crate) fn set_legacy(&self, node: NodeId) {
-        self.known_mut().legacy.insert(node);
     }
 
     /// Returns whether a node is in the latest configuration of the log.

@@ -1,7 +1,7 @@
 //! The message of the handshake.
 //!
-//! It is a [`Message::Propose`] of term 0. Every transport can carry that, and nodes of earlier versions drop it,
-//! because terms start at 1.
+//! It is a [`Message::Propose`] of term 0. Every transport can carry that, and it is no message of Raft, whose terms
+//! start at 1.
 
 use crate::Members;
 use crate::engine::own::Own;

@@ -20,8 +20,6 @@ const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 /// A peer never counts as lost after fewer rounds without a message, because its hellos may just miss one round.
 const LOST_AFTER_ROUNDS_MIN: u32 = 2;
-/// A peer that sends messages but no hello in this many rounds runs a version without the handshake.
-const LEGACY_AFTER_ROUNDS: u32 = 10;
 /// How long the reading of a peer's clock counts.
 const CLOCK_READING_TTL: Duration = Duration::from_secs(10);
 /// A hello that takes this much longer than usual has waited in a queue, so its time of the log is stale.
@@ -58,7 +56,6 @@ struct Peer {
     is_open: bool,
     /// The start of the peer that this node has accepted.
     accepted: Option<DiskState>,
-    hello_received: bool,
     /// The command version in the last hello that this node has accepted.
     version: Option<u32>,
     held: VecDeque<Envelope>,
@@ -70,7 +67,6 @@ struct Peer {
     uptime: Option<Reading>,
     has_recent_message: bool,
     silent_rounds: u32,
-    rounds_without_hello: u32,
     /// Its latest hello says that this node was removed.
     reports_removal: bool,
     /// The last warning about this peer, which is not repeated.
@@ -119,13 +115,7 @@ impl Peers {
         if self.peers.get(&node).is_some_and(|peer| peer.is_open) {
             return true;
         }
-        let (now, is_legacy) = (self.host.now(), self.members.is_legacy(node));
-        let Some(peer) = self.peer(node) else { return false };
-        if !peer.hello_received && (is_legacy || peer.rounds_without_hello >= LEGACY_AFTER_ROUNDS) {
-            self.open(node);
-            return true;
-        }
-        self.repeat_hello(node, now);
+        self.repeat_hello(node, self.host.now());
         false
     }
 
@@ -206,7 +196,6 @@ impl Peers {
         let Some(peer) = self.peers.get_mut(&from) else {
             return Ok(None);
         };
-        peer.hello_received = true;
         peer.reports_removal = hello.is_removed && verdict.is_ok();
         let refusal = match verdict {
             Err(Rejection::Halt(reason)) => return Err(reason),
@@ -280,15 +269,11 @@ impl Peers {
 
     /// Returns the command version that a node understands, if this node has met it.
     pub(crate) fn version(&self, node: NodeId) -> Option<u32> {
-        let peer = self.peers.get(&node)?;
-        // Programs without the handshake do not tell.
-        peer.version.or(peer.is_open.then_some(1))
+        self.peers.get(&node)?.version
     }
 
     pub(crate) fn is_unreachable(&self, node: NodeId) -> bool {
-        // Followers of earlier versions are silent to each other.
-        let may_be_silent = self.members.is_legacy(node) && self.members.leader() != Some(self.own.node);
-        !may_be_silent && (self.peers.get(&node)).is_some_and(|peer| peer.silent_rounds >= self.lost_after)
+        (self.peers.get(&node)).is_some_and(|peer| peer.silent_rounds >= self.lost_after)
     }
 
     #[cfg(test)]
@@ -435,14 +420,10 @@ impl Peers {
     pub(crate) fn wall_clocks(&self, configuration: &Configuration) -> Option<WallClocks> {
         let (now, own) = (self.clock.now(), self.host.since_1970());
         let clock = |node: &NodeId| {
-            let peer = self.peers.get(node);
-            // Earlier versions do not report their clocks, so they are taken to agree.
-            let is_legacy = peer
-                .is_some_and(|peer| !peer.hello_received && (peer.is_open || self.members.is_legacy(*node)));
-            if *node == self.own.node || is_legacy {
+            if *node == self.own.node {
                 return Some(Range { low: own, high: own });
             }
-            peer?.wall_clock(now)
+            self.peers.get(node)?.wall_clock(now)
         };
         let has_majority = |voters: &[NodeId]| {
             voters.is_empty() || voters.iter().filter_map(clock).count() > voters.len() / 2
@@ -483,16 +464,12 @@ impl Peer {
 
     fn end_round(&mut self, node: NodeId, is_member: bool, lost_after: u32) {
         let has_recent_message = std::mem::take(&mut self.has_recent_message);
-        if has_recent_message && !self.hello_received {
-            self.rounds_without_hello = self.rounds_without_hello.saturating_add(1);
-        }
         let was_lost = self.silent_rounds >= lost_after;
         self.silent_rounds = if has_recent_message {
             0
         } else {
             self.silent_rounds.saturating_add(1)
         };
-        // Followers of earlier versions are silent to each other.
         if is_member && self.accepted.is_some() {
             if self.silent_rounds == lost_after {
                 log::warn!("has lost contact with node {node}");

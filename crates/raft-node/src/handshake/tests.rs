@@ -1,4 +1,4 @@
-//! Tests the handshake with peers that the simulation does not have: earlier versions and other clusters.
+//! Tests the handshake with peers that the simulation does not have, and with hellos in a chosen order.
 
 use crate::announcement::Announcement;
 use crate::clock::wall::Offsets;
@@ -149,33 +149,13 @@ fn node_that_is_restored_alone_does_not_advise_wiping_the_others() {
 }
 
 #[test]
-fn earlier_version_is_accepted_at_once_if_the_log_shows_it() {
-    let (mut peers, members, _) = node(1, Identity::default());
-    for (id, cluster) in [(2, None), (3, Some(0))] {
-        let member = Member {
-            disk: 1,
-            ..Member::default()
-        };
-        members.announce(Announcement {
-            node: NodeId(id),
-            member,
-            cluster,
-            timeline: None,
-        });
-    }
-    assert_eq!([2, 3].map(|id| peers.admits(NodeId(id))), [true, false]);
-}
-
-#[test]
-fn unknown_peer_without_hellos_is_accepted_only_after_ten_seconds_of_messages() {
+fn peer_that_sends_messages_and_no_hello_is_never_admitted() {
     let (mut peers, _, host) = node(1, Identity::default());
-    let admitted = (0..20).position(|_| {
+    for _ in 0..20 {
         *host.0.lock().unwrap() += Duration::from_secs(1);
         peers.run_round(&configuration());
-        assert!(!peers.is_open(NodeId(3)), "a silent peer");
-        peers.admits(NodeId(2))
-    });
-    assert_eq!(admitted, Some(10));
+        assert!(!peers.admits(NodeId(2)));
+    }
 }
 
 #[test]

@@ -17,7 +17,7 @@ use std::time::Duration;
 const MAGIC: [u8; 8] = *b"raftnode";
 /// The first byte of every TLS connection.
 pub(super) const TLS_HANDSHAKE: u8 = 0x16;
-/// The latest protocol version that this program supports. Version 1 has no [`handshake`] messages.
+/// The protocol version of this program. Version 1 had no [`handshake`] messages.
 const VERSION: u32 = 2;
 /// The maximum length of a handshake in bytes.
 const HANDSHAKE_BYTES_MAX: usize = 4_096;
@@ -116,7 +116,7 @@ pub(super) fn call(
 ) -> io::Result<()> {
     let own = inbox.own();
     let hello = Hello {
-        oldest: 1,
+        oldest: VERSION,
         newest: VERSION,
         cluster: own.cluster.0,
         from: own.node.0,
@@ -133,9 +133,6 @@ pub(super) fn call(
     stream.flush()?;
     let welcome = Welcome::decode(&read_frame(stream, HANDSHAKE_BYTES_MAX)?[..]).map_err(io::Error::other)?;
     if welcome.refusal.is_empty() {
-        if welcome.version == 1 {
-            inbox.members().set_legacy(to);
-        }
         return Ok(());
     }
     let message = Envelope::decode(&welcome.message).ok();
@@ -162,12 +159,7 @@ pub(super) fn answer(stream: &mut dyn Stream, inbox: &Inbox) -> io::Result<(Node
         .as_ref()
         .filter(|_| (hello.cluster, hello.to) == (own.cluster.0, own.node.0));
     let message = message.map(|_| hello_to_refused(own, NodeId(hello.from), inbox.members()).encode());
-    write_welcome(
-        stream,
-        &hello,
-        refusal.unwrap_or_default(),
-        message.unwrap_or_default(),
-    )?;
+    write_welcome(stream, refusal.unwrap_or_default(), message.unwrap_or_default())?;
     checked.map_err(|refusal| refused(refusal_to_log(NodeId(hello.from), &refusal)))
 }
 
@@ -176,7 +168,7 @@ pub(super) fn answer(stream: &mut dyn Stream, inbox: &Inbox) -> io::Result<(Node
 pub(super) fn refuse(stream: &mut (impl Read + Write), refusal: impl Fn(NodeId) -> String) -> io::Error {
     let answered = read_hello(stream).and_then(|hello| {
         let refusal = refusal(NodeId(hello.from));
-        write_welcome(stream, &hello, refusal.clone(), Vec::new())?;
+        write_welcome(stream, refusal.clone(), Vec::new())?;
         Ok(refused(refusal))
     });
     answered.unwrap_or_else(|error| error)
@@ -205,14 +197,9 @@ fn read_hello(stream: &mut (impl Read + Write + ?Sized)) -> io::Result<Hello> {
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-fn write_welcome(
-    stream: &mut (impl Write + ?Sized),
-    hello: &Hello,
-    refusal: String,
-    message: Vec<u8>,
-) -> io::Result<()> {
+fn write_welcome(stream: &mut (impl Write + ?Sized), refusal: String, message: Vec<u8>) -> io::Result<()> {
     let welcome = Welcome {
-        version: hello.newest.min(VERSION),
+        version: VERSION,
         refusal,
         message,
     };
@@ -233,6 +220,12 @@ fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Purpose), String> {
         return Err(format!(
             "node {} speaks version {VERSION} of the protocol, and node {from} needs version {}: update node {}",
             own.node, hello.oldest, own.node
+        ));
+    }
+    if hello.newest < VERSION {
+        return Err(format!(
+            "node {from} speaks version {} of the protocol, and node {} needs version {VERSION}: update node {from}",
+            hello.newest, own.node
         ));
     }
     if hello.cluster != own.cluster.0 {
