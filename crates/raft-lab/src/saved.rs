@@ -398,7 +398,8 @@ mod tests {
 
     #[test]
     fn lab_without_actions_is_not_saved() {
-        let fresh = || Lab::new(Settings::plain(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
+        let settings = crate::visit::start::standard_settings;
+        let fresh = || Lab::new(settings(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
         assert!(!fresh().history().is_worth_keeping());
         let mut lab = fresh();
         lab.act(Action::MendAll);

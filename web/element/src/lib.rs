@@ -19,11 +19,11 @@ use raft_lab::conditions::variant::Variant;
 use raft_lab::modes::place::LogsPlace;
 use raft_lab::playback::clock::Speed;
 use raft_lab::topology::recipient::Recipient;
-use raft_lab::visit::start::parse_seed;
+use raft_lab::visit::start::{parse_seed, standard_settings};
 use raft_lab::{Lab, Selection};
 use raft_sim::link::Link;
 use raft_sim::{
-    Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, Settings, letter, text_file,
+    Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, letter, text_file,
 };
 use raftarium_web::features::embed::lesson::is_hands_on;
 use raftarium_web::i18n::{self, Language, set_language};
@@ -90,12 +90,8 @@ impl Cluster {
         writing: Option<bool>,
         raft: Option<String>,
     ) -> Result<Self, JsError> {
-        let mut settings = Settings::plain();
+        let mut settings = standard_settings();
         settings.nodes = nodes.unwrap_or(settings.nodes);
-        let writing = writing.unwrap_or(false);
-        if writing {
-            settings = settings.for_traffic();
-        }
         let seed = match seed {
             Some(text) => parse_seed(&text)
                 .ok_or_else(|| error(format!("a seed has up to 16 hexadecimal digits; got {text:?}")))?,
@@ -108,7 +104,7 @@ impl Cluster {
         };
         let run = variant.start(settings, seed, None).map_err(error)?;
         let mut lab = Lab::with(run, Speed::default());
-        client::set_writing(&mut lab, writing);
+        client::set_writing(&mut lab, writing.unwrap_or(false));
         lab.play(false);
         Ok(Self::with(lab))
     }
@@ -491,4 +487,26 @@ impl Cluster {
 )]
 fn micros(millis: f64) -> u64 {
     (millis * 1_000.0) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn command_that_is_retried_through_a_failover_is_applied_once() {
+        let mut element = Cluster::new(None, Some("2a".to_owned()), None, None).unwrap();
+        element.advance(2_000.0);
+        element.send("add x 2", None).unwrap();
+        // The followers have the entry, and the client has no answer.
+        element.advance(55.0);
+        element.stop(None).unwrap();
+        element.advance(6_000.0);
+
+        let cluster = element.lab.cluster();
+        let successor = cluster.leader().unwrap();
+        assert_eq!(cluster.machine(successor).unwrap().get("x"), Some(2));
+        let last = cluster.node(successor).unwrap().status.last.index;
+        assert!(cluster.is_repeat(successor, last), "the client has not retried");
+    }
 }

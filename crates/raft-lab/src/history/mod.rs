@@ -173,8 +173,7 @@ impl History {
     pub fn is_worth_keeping(&self) -> bool {
         let cluster = self.cluster();
         let is = |seed, settings| cluster.seed() == seed && *cluster.settings() == settings;
-        let usual = is(raft_sim::OPENING_SEED, raft_sim::Settings::plain())
-            || is(raft_sim::OPENING_SEED, raft_sim::Settings::plain().for_traffic())
+        let usual = is(raft_sim::OPENING_SEED, raft_sim::Settings::plain().for_traffic())
             || is(default_run::SEED, default_run::settings());
         !usual || self.has_acted() || self.branches.all().len() > 1 || self.preferred_variant.is_some()
     }

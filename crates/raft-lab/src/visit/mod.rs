@@ -33,7 +33,7 @@ use entries::{Arrival, Entries};
 use host::{Host, Timer};
 use layout::{FullPage, Layout, Panel, StripOf};
 use raft_lessons::LessonLink;
-use raft_sim::{Recording, Run, Settings};
+use raft_sim::{Recording, Run};
 use route::Route;
 use runs::Runs;
 use start::Start;
@@ -352,7 +352,7 @@ fn first_lab(start: &Start, host: &dyn Host) -> Lab {
             .unwrap_or_default()
             .start(start.settings.clone(), seed, None))
         .map(|run| Lab::with(run, speed))
-        .or_else(|_| Lab::new(Settings::plain(), seed, speed))
+        .or_else(|_| Lab::new(start::standard_settings(), seed, speed))
         .expect("the usual settings are valid"),
     };
     // A frame has no choice, so its tables have extensions unless the address says otherwise.

@@ -53,7 +53,7 @@ impl Start {
     /// Parses the query of an address, with or without the question mark.
     pub fn from_query(query: &str) -> Self {
         let mut start = Self {
-            settings: Settings::plain(),
+            settings: standard_settings(),
             seed: None,
             variant: None,
             requests_run: false,
@@ -114,11 +114,14 @@ impl Start {
             start.embed = Some(embed);
             start.live = None;
         }
-        if start.writing {
-            start.settings = start.settings.for_traffic();
-        }
         start
     }
+}
+
+/// Returns the settings at an address with parameters, in a frame and in the element. A command that the client
+/// retries is applied once.
+pub fn standard_settings() -> Settings {
+    Settings::plain().for_traffic()
 }
 
 /// Parses a seed: up to 16 hexadecimal digits, with or without `0x`.
@@ -181,7 +184,7 @@ mod tests {
     fn invalid_parameter_is_reported_and_replaced_by_default() {
         let start = Start::from_query("?seed=xyz&nodes=12&speed=fast");
         assert_eq!(start.errors.len(), 3, "{:?}", start.errors);
-        assert_eq!(start.settings, Settings::plain());
+        assert_eq!(start.settings, standard_settings());
         assert_eq!((start.seed, start.speed), (None, None));
     }
 
@@ -246,14 +249,12 @@ mod tests {
     }
 
     #[test]
-    fn only_writing_1_gets_the_settings_for_traffic() {
+    fn only_writing_1_starts_the_client() {
         let start = Start::from_query("?writing=1");
         assert!(start.writing && start.has_params());
-        assert_eq!(start.settings, Settings::plain().for_traffic());
         for (query, errors) in [("?seed=7", 0), ("?writing=0", 0), ("?writing=yes", 1)] {
             let start = Start::from_query(query);
             assert_eq!((start.writing, start.errors.len()), (false, errors), "{query}");
-            assert_eq!(start.settings, Settings::plain(), "{query}");
         }
     }
 }

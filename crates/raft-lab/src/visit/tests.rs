@@ -284,7 +284,7 @@ fn run_that_was_carried_over_offers_the_way_back_and_back_finds_the_lab_paused()
 
 #[test]
 fn reload_without_storage_opens_the_link_although_the_first_run_has_its_seed() {
-    let mut run = Run::new(Settings::plain(), raft_sim::OPENING_SEED).unwrap();
+    let mut run = Run::new(start::standard_settings(), raft_sim::OPENING_SEED).unwrap();
     run.advance_to(Instant(500_000));
     run.act(Action::Stop { node: NodeId(2) }).unwrap();
     let (recording, event) = (run.recording(), None);
@@ -423,4 +423,28 @@ fn embedded_table_has_extensions_unless_the_address_asks_for_figure_2() {
     let released = Table::from_address("1,1/1/1").unwrap().start();
     assert_eq!(lab("?embed=1").recording(), released.recording());
     assert!(lab("?embed=1&raft=figure-2").cluster().is_figure_2_only());
+}
+
+#[test]
+fn command_that_is_retried_through_a_failover_is_applied_once_at_every_address() {
+    for query in ["?seed=2a", "?nodes=3", "?raft=figure-2", "?writing=0", "?embed=1"] {
+        let mut lab = Tab::open(query, "").visit.lab;
+        lab.advance_to(Instant(2_000_000));
+        let leader = lab.cluster().leader().unwrap();
+        lab.act(Action::Submit {
+            node: leader,
+            command: "add x 2".to_owned(),
+        });
+        // The followers have the entry, and the client has no answer.
+        lab.advance_to(Instant(2_055_000));
+        lab.act(Action::Stop { node: leader });
+        lab.advance_to(Instant(8_000_000));
+
+        let cluster = lab.cluster();
+        let successor = cluster.leader().unwrap();
+        assert_eq!(cluster.machine(successor).unwrap().get("x"), Some(2), "{query}");
+        let last = cluster.node(successor).unwrap().status.last.index;
+        assert!(cluster.is_repeat(successor, last), "{query}: no retry");
+        assert!(!cluster.is_writing(), "{query}");
+    }
 }
