@@ -316,6 +316,14 @@ pub enum Action {
     /// A change of members at a leader that has committed no entry of its term is accepted, and waits for that commit. If it
     /// then fails, the journal has an [`EventKind::ChangeRefused`](crate::EventKind::ChangeRefused). Leases must stay off.
     Figure2Only,
+    /// Let a [second client](crate::Cluster::second_client) send a request to one node, and never again. If its previous
+    /// request is still open, it gives that up.
+    SubmitOnce {
+        /// The only node that is asked.
+        node: NodeId,
+        /// The request as typed, such as `set x 3`.
+        command: String,
+    },
 }
 
 /// The state of a node's process.

@@ -94,6 +94,7 @@ action_kinds! {
     SplitClients,
     StartTowardsLogs { logs: logs },
     Figure2Only,
+    SubmitOnce { node: node, command: command },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

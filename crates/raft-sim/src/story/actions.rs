@@ -69,6 +69,15 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             command(text),
             tr!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
         ),
+        Action::SubmitOnce { node, command: text } => (
+            command(text),
+            tr!(
+                language,
+                "is submitted once to {}",
+                "wird einmal an {} gesendet",
+                name(node)
+            ),
+        ),
         Action::DropMessage { name } => (message(language, *name), say("is dropped", "wird verworfen")),
         Action::DeliverMessage { name } => (
             message(language, *name),

@@ -365,6 +365,23 @@ fn split_off(run: &mut Run, side: Vec<NodeId>, millis: u64) {
 }
 
 #[test]
+fn command_that_is_submitted_once_is_not_retried_after_it_was_replaced() {
+    let mut run = Run::new(usual().for_figure_2(), 7).unwrap();
+    play(&mut run, 2_000);
+    let node = run.cluster().leader().unwrap();
+    split_off(&mut run, vec![node], 0);
+    for command in ["set x 3", "set y 3"].map(str::to_owned) {
+        act(&mut run, Action::SubmitOnce { node, command }, 1_000);
+    }
+    act(&mut run, Action::MendAll, 2_000);
+    let cluster = run.cluster();
+    assert_eq!(cluster.submissions().count(), 2);
+    assert!((cluster.submissions()).all(|one| one.attempts == 1 && one.state.is_settled()));
+    assert_eq!(cluster.machine(node).unwrap().iter().count(), 0);
+    assert_eq!(cluster.violations().count(), 0);
+}
+
+#[test]
 fn split_has_two_clients_and_only_the_value_of_the_large_side_survives() {
     for seed in 0..sweep::cases(46) {
         let mut settings = usual();

@@ -63,7 +63,7 @@ impl Cluster {
                 self.check_node(*node)?;
                 Ok(dials.validate()?)
             }
-            Action::Submit { node, command } => {
+            Action::Submit { node, command } | Action::SubmitOnce { node, command } => {
                 self.check_node(*node)?;
                 ClientRequest::parse(command)?;
                 Ok(())

@@ -4,6 +4,7 @@ use super::set;
 use crate::cluster::journal::{AskReason, Causes};
 use crate::cluster::{Cluster, QueueKey, ScheduledEvent};
 use crate::id::{EventId, SubmissionId};
+use crate::kv::ClientRequest;
 use crate::traffic::SPLIT_KEY;
 use raft::{Micros, NodeId};
 
@@ -119,11 +120,7 @@ impl Cluster {
                 split.offset += split.second_write.map_or(0, |_| VALUE_STEP);
                 split.phase = Phase::FirstWrite;
                 let request = set(SPLIT_KEY, VALUES.0 + split.offset);
-                let submission = self.add_submission(request, leader);
-                self.traffic.split.second_write = Some(submission);
-                self.ask(submission, leader, AskReason::SecondClient, Causes::one(cause));
-                // It shares the first client's session, which must not fill up while it waits.
-                self.client.release_serial(submission);
+                self.submit_once(request, leader, cause);
                 self.schedule_split_step(STEP, cause);
             }
             Phase::FirstWrite => match self.ready_leader().filter(|_| is_free) {
@@ -139,6 +136,18 @@ impl Cluster {
             Phase::Rest if is_free && self.traffic.timer.is_none() => self.resume_writing(cause),
             Phase::Rest => self.traffic.split.end_rest(),
         }
+    }
+
+    /// Sends the second client's request. Only its latest one is kept from being retried, so an earlier one must end.
+    pub(in crate::cluster) fn submit_once(&mut self, request: ClientRequest, node: NodeId, cause: EventId) {
+        if let Some(earlier) = self.open_second_write() {
+            self.give_up(earlier, cause);
+        }
+        let submission = self.add_submission(request, node);
+        self.traffic.split.second_write = Some(submission);
+        self.ask(submission, node, AskReason::SecondClient, Causes::one(cause));
+        // It shares the first client's session, which must not fill up while it waits.
+        self.client.release_serial(submission);
     }
 
     /// Returns the node to ask in place of `wanted`. Only the client's own writes keep to its side.

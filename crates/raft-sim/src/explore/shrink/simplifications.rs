@@ -184,6 +184,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::StopWriting
         | Action::SplitClients
         | Action::Figure2Only
+        | Action::SubmitOnce { .. }
         | Action::StartFromLogs { .. }
         | Action::StartTowardsLogs { .. }
         | Action::EditRule { .. }

@@ -97,6 +97,10 @@ fn actions() -> Vec<Action> {
         Action::StopWriting,
         Action::SplitClients,
         Action::Figure2Only,
+        Action::SubmitOnce {
+            node,
+            command: "set x 3".into(),
+        },
         Action::EditRule {
             rule: raft::edits::RuleName::Win,
             text: "votes > 1".into(),
