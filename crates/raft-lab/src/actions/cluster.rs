@@ -32,7 +32,7 @@ pub(crate) fn start_election(lab: &mut Lab, node: NodeId) {
     }
     let has_defaults = default_run::has_its_settings(cluster) && !lab.history().keeps_rules;
     lab.act_together(match is_free && has_defaults && cluster.given().is_none() {
-        true => forced_election::actions(cluster, node),
+        true => forced_election::without_pre_vote(cluster, node),
         false => vec![time_out],
     });
 }
@@ -41,7 +41,8 @@ pub(crate) fn start_election(lab: &mut Lab, node: NodeId) {
 pub(crate) fn split_network(lab: &mut Lab) {
     let cluster = lab.cluster();
     let is_paced = lab.playing() && lab.speed() == Speed::AUTO && !lab.is_in_lesson();
-    if !(is_paced && cluster.is_writing() && !cluster.is_real() && lab.run().is_at_end()) {
+    let is_watched = is_paced && cluster.is_writing() || lab.is_in_opening();
+    if !(is_watched && !cluster.is_real() && lab.run().is_at_end()) {
         return lab.partition(&split::first_side(cluster), None);
     }
     let limit = lab.now().plus(COMMIT_WAIT_MAX);
@@ -199,10 +200,6 @@ mod tests {
         let has_won = lab.cluster().leader() == Some(node);
         assert!(has_won || story.contains("whose log is behind"), "{story}");
         assert!(
-            story.contains("heck-quorum is now off") || story.contains("and check-quorum off"),
-            "{story}"
-        );
-        assert!(
             !story.contains("ote off") && !story.contains("conditions"),
             "{story}"
         );
@@ -215,7 +212,9 @@ mod tests {
             let wins = (0..20).filter(|seed| {
                 let (mut lab, node) = force_election(default_run::settings(), *seed, was_cut);
                 assert_eq!(rule::current_settings(lab.cluster()).pre_vote, was_cut);
-                has_won(&mut lab, node)
+                let has_won = has_won(&mut lab, node);
+                assert!(!story_after(&mut lab, 0).contains("heck-quorum"));
+                has_won
             });
             assert!(wins.count() >= 10);
         }
@@ -231,6 +230,7 @@ mod tests {
                 "{story}"
             );
             lab.act_all(lab.caption().remedy.unwrap().actions);
+            assert!(story_after(&mut lab, 0).contains("Check-quorum is now off"));
             has_won(&mut lab, node)
         });
         assert!(wins.count() >= 10);

@@ -3,8 +3,7 @@
 use crate::conditions::rule::Rule;
 use raft_sim::{Action, Cluster, NodeId, NodeSetting, Observed};
 
-/// Switches check-quorum off, under which followers that hear a leader refuse. The node also skips its pre-vote, which the
-/// leader's next message would end.
+/// Switches check-quorum off, under which followers that hear a leader refuse, and starts the election.
 pub(crate) fn actions(cluster: &Cluster, node: NodeId) -> Vec<Action> {
     let mut actions = Vec::new();
     let knows_leader = |voter| {
@@ -15,12 +14,17 @@ pub(crate) fn actions(cluster: &Cluster, node: NodeId) -> Vec<Action> {
     if cluster.node_ids().any(knows_leader) {
         actions = Rule::CheckQuorum.switch(false, cluster);
     }
+    actions.extend(without_pre_vote(cluster, node));
+    actions
+}
+
+/// Starts the election. The node skips its pre-vote, which the leader's next message would end.
+pub(crate) fn without_pre_vote(cluster: &Cluster, node: NodeId) -> Vec<Action> {
     let time_out = Action::TimeOut { node };
     match cluster.setting_of(node, NodeSetting::PreVote) {
-        0 => actions.push(time_out),
-        _ => actions.extend([set_pre_vote(node, false), time_out, set_pre_vote(node, true)]),
+        0 => vec![time_out],
+        _ => vec![set_pre_vote(node, false), time_out, set_pre_vote(node, true)],
     }
-    actions
 }
 
 pub(crate) fn set_pre_vote(node: NodeId, on: bool) -> Action {

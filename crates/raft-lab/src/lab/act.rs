@@ -110,7 +110,7 @@ impl Lab {
         let groups = vec![group.to_owned(), others];
         if self.act(Action::Partition { groups }) {
             self.change(|parts, _| parts.history.show_wall(group, line));
-            if self.cluster().is_writing() {
+            if self.cluster().is_writing() || self.is_in_opening() {
                 self.split_clients();
             }
         }

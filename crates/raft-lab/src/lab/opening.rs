@@ -2,12 +2,8 @@
 
 use crate::command::Command;
 use crate::lab::Lab;
-use crate::modes::opening::invitations::{Invitation, Invitations};
-use crate::modes::opening::script::Step;
-use raft_sim::{Instant, Micros};
-
-/// The ending takes the place of the caption, so it waits this long after the latest news: five seconds on the screen.
-const NEWS_STANDS: Micros = Micros::from_millis(100);
+use crate::modes::opening::progress::{Invitation, Progress};
+use raft_sim::{Action, Instant};
 
 impl Lab {
     /// Leaves a lesson, and shows the opening.
@@ -45,21 +41,26 @@ impl Lab {
         self.modes.opening.narrates(self.history())
     }
 
-    pub fn invitations(&self) -> Invitations {
-        let mut invitations = self.modes.opening.invitations(self.history());
-        invitations.ending.take_if(|_| {
-            let caption = self.caption();
-            let news = caption
-                .event
-                .and_then(|event| self.cluster().journal().get(event));
-            !caption.is_routine && news.is_some_and(|news| self.now().since(news.at) < NEWS_STANDS)
-        });
-        invitations
+    pub fn opening_progress(&self) -> Progress {
+        let mut progress = self.modes.opening.progress(self.history());
+        // In the past, the run already has an answer.
+        progress.invitation.take_if(|_| !self.run().is_at_end());
+        progress
     }
 
-    /// Returns `true` if *Next* would accept an invitation. In the past, the run already has an answer.
+    /// Returns `true` if *Next* would accept an invitation.
     pub fn is_invited(&self) -> bool {
-        self.invitations().is_asking() && self.run().is_at_end()
+        self.opening_progress().invitation.is_some()
+    }
+
+    pub fn accept_invitation(&mut self) {
+        match self.opening_progress().invitation {
+            Some(Invitation::StopLeader(node)) => self.act_all([Action::Stop { node }]),
+            Some(Invitation::SplitNetwork) => _ = Command::SplitNetwork.run(self),
+            Some(Invitation::Heal) => self.act_all([Action::MendAll]),
+            Some(Invitation::Repair(undo)) => self.act_all(undo.actions()),
+            None => {}
+        }
     }
 
     /// Goes to the next sentence, or accepts the invitation. From then on, sentences wait for the reader.
@@ -67,29 +68,11 @@ impl Lab {
         if !self.is_invited() {
             return self.change(|parts, modes| modes.opening.next_sentence(parts));
         }
-        let invitations = self.invitations();
-        match (invitations.asked_undo(), invitations.open()) {
-            (Some(undo), _) => self.act_all(undo.actions()),
-            (None, Some(Invitation::SplitNetwork)) => _ = Command::SplitNetwork.run(self),
-            (None, open) => self.act_all(open.map_or_else(Vec::new, |open| open.actions(self.run()))),
-        }
+        self.accept_invitation();
         self.change(|parts, _| parts.playback.play_caption());
     }
 
     pub fn previous_sentence(&mut self) {
         self.change(|parts, modes| modes.opening.previous_sentence(parts));
-    }
-
-    /// Goes to one of the numbered sentences, which count from 1.
-    pub fn go_to_sentence(&mut self, wanted: usize) {
-        let goes_forward = self.invitations().sentence < Some(wanted);
-        // After a click, captions of the story come between them.
-        for _ in 0..4 * Step::NUMBERED {
-            match self.invitations().sentence {
-                Some(number) if goes_forward && number < wanted => self.next_sentence(),
-                Some(number) if !goes_forward && number > wanted => self.previous_sentence(),
-                _ => return,
-            }
-        }
     }
 }

@@ -129,13 +129,6 @@ impl Patience {
         recovery: Micros::from_millis(500),
     };
 
-    /// Returns `true` if most nodes are down, or the last action is long ago. Before the client keeps writing, the
-    /// cluster is then stuck.
-    pub(super) fn has_held_up(self, run: &Run) -> bool {
-        let is_old = |last: &Stamped| event_time(run.cluster()).since(last.stamp.at) >= self.fault;
-        Voters::of(run.cluster()).are_too_few() || past_actions(run).last().is_some_and(is_old)
-    }
-
     /// Returns `true` once the present fault has shown its cost, or the cluster has recovered from the last one.
     pub(super) fn is_over(self, run: &Run) -> bool {
         let (cluster, now) = (run.cluster(), event_time(run.cluster()));
@@ -180,7 +173,7 @@ pub(super) fn event_time(cluster: &Cluster) -> Instant {
 }
 
 /// Returns `true` if an action has cut a link of the node that was leader then.
-pub(super) fn has_cut_leader(done: &Stamped, run: &Run) -> bool {
+fn has_cut_leader(done: &Stamped, run: &Run) -> bool {
     let (Action::CutBoth { a, b } | Action::Cut { from: a, to: b }) = done.action else {
         return false;
     };
@@ -256,8 +249,8 @@ mod tests {
 
     #[test]
     fn suspended_nodes_do_not_count_as_running() {
-        assert!(!Patience::VISITOR.has_held_up(&with_suspended(&[2, 3])));
-        assert!(Patience::VISITOR.has_held_up(&with_suspended(&[2, 3, 4])));
+        assert!(!Voters::of(with_suspended(&[2, 3]).cluster()).are_too_few());
+        assert!(Voters::of(with_suspended(&[2, 3, 4]).cluster()).are_too_few());
         assert!(!is_unharmed(with_suspended(&[2]).cluster()));
     }
 

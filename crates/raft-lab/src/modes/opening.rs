@@ -1,20 +1,27 @@
 //! The opening at the bare address: a script that acts and narrates, and invitations to act.
 
-pub mod ending;
+mod ending;
 mod failover;
-pub mod invitations;
-pub mod script;
+mod invitations;
+mod partition;
+pub mod progress;
+mod script;
+mod stages;
+mod step;
 mod teaching;
 #[cfg(test)]
 pub(crate) mod tests;
 mod texts;
+mod writes;
+
+pub use writes::next_write;
 
 use crate::EVENTS_PER_FRAME_MAX;
 use crate::conditions::default_run;
 use crate::history::History;
 use crate::history::branches::switch::Acted;
 use crate::modes::focus::Focus;
-use crate::modes::opening::invitations::Invitations;
+use crate::modes::opening::progress::{Invitation, Progress};
 use crate::modes::opening::script::OpeningScript;
 use crate::modes::place::Place;
 use crate::modes::{Mode, play_paced};
@@ -103,13 +110,13 @@ impl Opening {
     /// Skips to the next sentence, or to an invitation that comes before it.
     pub(crate) fn next_sentence(&mut self, parts: &mut Parts) {
         let (run, feed) = (parts.history.run_mut(), parts.narration.feed());
-        let was_invited = Invitations::of(&self.script, run).says.is_some();
+        let was_invited = Invitation::of(run).is_some();
         'search: for _ in 0..FORECASTS_MAX {
             let forecast = Forecast::of(run, feed, &self.script);
             while run.cluster().now() < forecast.next {
                 let next = run.next_at().map_or(forecast.next, |at| at.min(forecast.next));
                 self.script.advance(run, next, EVENTS_PER_FRAME_MAX);
-                if !was_invited && Invitations::of(&self.script, run).says.is_some() {
+                if !was_invited && Invitation::of(run).is_some() {
                     break 'search;
                 }
             }
@@ -129,17 +136,18 @@ impl Opening {
         parts.playback.play_caption();
     }
 
-    pub fn invitations(&self, history: &History) -> Invitations {
-        if !self.narrates(history) {
-            return Invitations::default();
+    pub(crate) fn progress(&self, history: &History) -> Progress {
+        match self.narrates(history) {
+            true => Progress::of(history.run()),
+            false => Progress::default(),
         }
-        Invitations::of(&self.script, history.run())
     }
 }
 
 impl Mode for Opening {
     fn after_action(&mut self, parts: &mut Parts, _: &Acted) {
         parts.playback.stop_waiting();
+        self.script.answer_stop(parts.history.run_mut());
     }
 
     fn after_jump(&mut self, parts: &mut Parts) {
@@ -173,7 +181,6 @@ impl Mode for Opening {
         self.is_newcomer().then_some(Place::Opening)
     }
 
-    /// First-time visitors see the captions of the script until they act.
     fn caption(&self, history: &History, story: Caption) -> Caption {
         self.script.caption(history.run(), story)
     }

@@ -51,6 +51,11 @@ pub trait Script: Clone {
 
     /// Returns the caption, given that of the story.
     fn caption(&self, run: &Run, story: Caption) -> Caption;
+
+    /// Returns `true` while the visitor is invited to act. That wait is not hurried.
+    fn waits_for_visitor(&self, _: &Run) -> bool {
+        false
+    }
 }
 
 /// Leaves the run to the visitor, and the caption to the story.
@@ -161,8 +166,8 @@ impl Pace {
             (self.is_in_long_wait || !self.forecast.changes) && awaits_candidate(run.cluster());
         let speedup = match (self.is_in_long_wait, is_quick) {
             (true, _) => LONG_WAIT_SPEEDUP,
-            (false, true) => SPEEDUP_MAX,
-            (false, false) => 1,
+            (false, true) if !script.waits_for_visitor(run) => SPEEDUP_MAX,
+            (false, _) => 1,
         };
         let fastest = usual.0 * speedup;
         let even = (remaining * wall_micros).checked_div(self.reading_micros);

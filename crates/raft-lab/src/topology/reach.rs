@@ -1,5 +1,6 @@
 //! Which nodes can send messages to which.
 
+use crate::topology::running::runs;
 use raft_sim::{Cluster, NodeId, Observed};
 
 pub(crate) struct Reach {
@@ -26,5 +27,13 @@ impl Reach {
     /// Returns `true` if messages arrive in both directions. A node is connected to itself.
     pub(crate) fn are_connected(&self, a: NodeId, b: NodeId) -> bool {
         self.hears(a, b) && self.hears(b, a)
+    }
+
+    /// Returns `true` if a node is connected to a majority of running voters.
+    pub(crate) fn has_majority(&self, cluster: &Cluster, node: NodeId) -> bool {
+        let members = cluster.configuration();
+        let reached = (members.voters().iter())
+            .filter(|voter| runs(cluster, **voter) && self.are_connected(node, **voter));
+        reached.count() >= members.majority()
     }
 }

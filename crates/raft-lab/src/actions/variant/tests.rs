@@ -47,7 +47,7 @@ fn notice(lab: &Lab) -> &str {
 
 #[test]
 fn choice_replays_the_actions_without_the_rules_that_a_cut_has_turned_on() {
-    let mut lab = Lab::with_default_run(Speed::AUTO);
+    let mut lab = Lab::new(default_run::settings(), default_run::SEED, Speed::AUTO).unwrap();
     lab.advance_to(Instant(1_000_000));
     cut(&mut lab, 2);
     assert_eq!(rules(&lab), [true, false]);
@@ -66,9 +66,8 @@ fn choice_replays_the_actions_without_the_rules_that_a_cut_has_turned_on() {
 }
 
 #[test]
-fn only_the_user_turns_pre_vote_on_again() {
-    let run = Variant::Figure2Only.start_with_exact(default_run::settings(), 7, None);
-    let mut lab = Lab::with(run.unwrap(), Speed::AUTO);
+fn with_other_settings_only_the_user_turns_pre_vote_on_again() {
+    let mut lab = lab_with(Variant::Figure2Only);
     cut(&mut lab, 2);
     assert!(!rules(&lab)[0]);
     let mut lab = lab_with(Variant::Figure2Only);

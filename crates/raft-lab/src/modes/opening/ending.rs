@@ -1,31 +1,24 @@
 //! The last two sentences of the opening: what was done to the cluster, and what that has cost.
 
 use crate::conditions::{is_cut, past_actions};
-use crate::modes::opening::script::OpeningScript;
-use crate::modes::opening::texts;
+use crate::modes::faults::PageActions;
+use crate::modes::opening::{invitations, texts};
 use raft_sim::{Action, Observed, Run, Stamped, SubmissionState};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ending {
-    pub did: String,
-    pub cost: String,
+/// A run that has violated an invariant, as after a wiped disk, gets no ending.
+pub(super) fn has_come(run: &Run) -> bool {
+    invitations::are_all_over(run) && run.cluster().violations().next().is_none()
 }
 
-impl Ending {
-    /// The run must have had all three faults. Returns `None` if it has violated an invariant, as after a wiped disk.
-    pub(super) fn of(script: &OpeningScript, run: &Run) -> Option<Self> {
-        if run.cluster().violations().next().is_some() {
-            return None;
-        }
-        let is_fault = |done: &&Stamped| is_cut(&done.action) || matches!(done.action, Action::Stop { .. });
-        let faults = || past_actions(run).iter().filter(is_fault);
-        let by_visitor = faults().any(|done| !script.page.contain(done));
-        let by_page = faults().any(|done| script.page.contain(done));
-        Some(Self {
-            did: texts::faults_caused((by_visitor, by_page)),
-            cost: texts::cost_of_faults(longest_wait_micros(run)),
-        })
-    }
+pub(super) fn sentences(page: &PageActions, run: &Run) -> (String, String) {
+    let is_fault = |done: &&Stamped| is_cut(&done.action) || matches!(done.action, Action::Stop { .. });
+    let faults = || past_actions(run).iter().filter(is_fault);
+    let by_visitor = faults().any(|done| !page.contain(done));
+    let by_page = faults().any(|done| page.contain(done));
+    (
+        texts::faults_caused((by_visitor, by_page)),
+        texts::cost_of_faults(longest_wait_micros(run)),
+    )
 }
 
 /// The cluster forgets old writes, so the outages of the timeline count too.

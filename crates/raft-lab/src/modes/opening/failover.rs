@@ -1,54 +1,49 @@
-//! The lesson of the first leader's failure, for a visitor who has acted.
-//!
-//! Their run can take any course, so the story speaks. The lesson replaces its captions only where it is true.
+//! The sentences of the stage *Fail*. They go on for as long as only its own actions follow the leader's stop.
 
-use crate::conditions::{past_actions, starts_writing};
-use crate::modes::faults::has_led;
-use crate::modes::opening::script::Step;
-use crate::story::caption::Caption;
-use crate::story::entry::short_content;
-use crate::topology::running::{Voters, runs};
+use crate::conditions::past_actions;
+use crate::modes::faults::{event_time, is_unharmed};
+use crate::modes::opening::step::{Step, entry_with, with_role};
+use crate::modes::opening::writes::{WITHOUT_LEADER, confirmed_at, is_write};
 use raft_sim::raft::RoleReason;
-use raft_sim::{
-    Action, Cluster, Event, EventKind, Index, Instant, NodeId, Observed, Record, Role, Run, Stamped,
-};
+use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Record, Role, Run, Stamped};
 
-/// Returns the sentence that replaces the story's about the first candidate, or about the new leader.
-pub(super) fn step_for(story: &Caption, run: &Run) -> Option<Step> {
+/// From the client's answer to the old leader's restart. The followers learn of the commit meanwhile.
+const RETURN_AFTER: Micros = Micros::from_millis(60);
+
+pub(super) fn step(run: &Run) -> Option<Step> {
     let cluster = run.cluster();
-    let told = cluster.journal().get(story.event?)?;
-    let EventKind::Node(Event::RoleChanged { to, .. }) = told.what else {
-        return None;
-    };
-    let stopped_at = first_failure(run)?;
-    if Voters::of(cluster).are_too_few() || cluster.links().any(|link| link.cut) {
-        return None;
+    let past = past_actions(run);
+    if let Some((stopped, since)) = failure(past) {
+        return match with_role(cluster, Role::Leader)[..] {
+            [] => before_election(cluster, stopped, since),
+            [leader] => after_election(cluster, stopped, leader),
+            _ => None,
+        };
     }
-    let mut leaders = (cluster.node_ids()).filter(|node| is(cluster, *node, Role::Leader));
-    match (leaders.next(), leaders.next()) {
-        (None, _) if story.about.is_election => {
-            first_candidate(cluster, stopped_at).map(Step::CandidateAgain)
-        }
-        (Some(leader), None) if to == Role::Leader && told.node == Some(leader) => {
-            has_kept_write(cluster, leader, stopped_at).then_some(Step::TookOver(leader))
-        }
+    let (last, earlier) = past.split_last()?;
+    let (node, _) = failure(earlier)?;
+    let has_missed_write = confirmed_at(cluster, WITHOUT_LEADER)? <= last.stamp.at;
+    (last.action == Action::Restart { node } && has_missed_write && is_unharmed(cluster))
+        .then_some(Step::Returned(node))
+}
+
+/// Returns the restart of the old leader, once the others have committed without it.
+pub(super) fn due_return(run: &Run) -> Option<Action> {
+    let (node, _) = failure(past_actions(run))?;
+    let due = confirmed_at(run.cluster(), WITHOUT_LEADER)?.plus(RETURN_AFTER);
+    (event_time(run.cluster()) >= due).then_some(Action::Restart { node })
+}
+
+/// Returns the leader and the time of its stop, if the actions end with that stop and the write that waits.
+fn failure(actions: &[Stamped]) -> Option<(NodeId, Instant)> {
+    let [stop, write] = actions.last_chunk()?;
+    match stop.action {
+        Action::Stop { node } if is_write(&write.action, WITHOUT_LEADER) => Some((node, stop.stamp.at)),
         _ => None,
     }
 }
 
-/// Returns the time at which a leader was first stopped, if only writes have followed that.
-fn first_failure(run: &Run) -> Option<Instant> {
-    let is_failure =
-        |done: &Stamped| matches!(done.action, Action::Stop { node } if has_led(node, done, run));
-    let is_write =
-        |done: &Stamped| matches!(done.action, Action::Submit { .. }) || starts_writing(&done.action);
-    let mut later = past_actions(run).iter().skip_while(|done| !is_failure(done));
-    let failure = later.next()?;
-    later.all(is_write).then_some(failure.stamp.at)
-}
-
-/// Returns the node whose timer was the first to run out, while it asks for votes for the first time.
-fn first_candidate(cluster: &Cluster, since: Instant) -> Option<NodeId> {
+fn before_election(cluster: &Cluster, stopped: NodeId, since: Instant) -> Option<Step> {
     let is_timeout = |record: &&Record| {
         matches!(
             record.what,
@@ -59,27 +54,25 @@ fn first_candidate(cluster: &Cluster, since: Instant) -> Option<NodeId> {
         )
     };
     let recent = (cluster.journal().iter().rev()).take_while(|record| record.at > since);
-    let nodes: Vec<_> = recent
+    let timed_out: Vec<_> = recent
         .filter(is_timeout)
         .filter_map(|record| record.node)
         .collect();
-    let (first, later) = nodes.split_last()?;
-    (is(cluster, *first, Role::Candidate) && !later.contains(first)).then_some(*first)
+    match timed_out[..] {
+        [] => with_role(cluster, Role::Candidate)
+            .is_empty()
+            .then_some(Step::Stopped(stopped)),
+        [node] => (cluster.role(node) == Some(Role::Candidate)).then_some(Step::CandidateAgain(node)),
+        _ => None,
+    }
 }
 
-/// Returns `true` if the leader has the opening's write, and that was committed before the failure.
-fn has_kept_write(cluster: &Cluster, leader: NodeId, stopped_at: Instant) -> bool {
-    let mut entries = (1..).map_while(|index| cluster.entry(leader, Index(index)));
-    let Some(write) = entries.find(|entry| short_content(entry) == "x=5") else {
-        return false;
-    };
-    let mut earlier = cluster
-        .journal()
-        .iter()
-        .take_while(|record| record.at <= stopped_at);
-    earlier.any(|record| matches!(record.what, EventKind::Node(Event::Committed { upto, .. }) if upto >= write.id.index))
-}
-
-fn is(cluster: &Cluster, node: NodeId, role: Role) -> bool {
-    runs(cluster, node) && cluster.role(node) == Some(role)
+fn after_election(cluster: &Cluster, stopped: NodeId, leader: NodeId) -> Option<Step> {
+    entry_with(cluster, leader, "x=5")?;
+    match entry_with(cluster, leader, "y=2") {
+        Some(entry) if entry.committed => Some(Step::CommittedWithout(stopped)),
+        _ => confirmed_at(cluster, WITHOUT_LEADER)
+            .is_none()
+            .then_some(Step::TookOver(leader)),
+    }
 }

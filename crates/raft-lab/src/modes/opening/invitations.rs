@@ -1,134 +1,128 @@
-//! What the opening invites a newcomer to do, and when. Each fault is followed to its end before the next is offered.
+//! What the opening invites a visitor to do next. Each fault is followed to its end before the next is offered.
 //!
 //! All of it follows from the run, whether the visitor has acted or the page.
 
-use crate::conditions::{past_actions, starts_writing};
-use crate::modes::faults::{Fault, Patience, Undo, has_cut_leader, has_led, is_unharmed};
-use crate::modes::opening::ending::Ending;
-use crate::modes::opening::script::{OpeningScript, example};
-use crate::modes::opening::{teaching, texts};
-use crate::topology::islands::islands;
-use crate::topology::recipient::Recipient;
-use raft_sim::{Action, NodeId, Observed, Run};
+use crate::conditions::past_actions;
+use crate::modes::faults::{Patience, Undo, event_time, has_recovered, is_unharmed};
+use crate::modes::opening::stages::{Stage, Stages};
+use crate::modes::opening::texts;
+use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, WITHOUT_LEADER, is_write};
+use crate::topology::islands::is_replicating;
+use crate::topology::running::Voters;
+use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState};
 
-/// The invitations, in the order in which they appear.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// How long an action or an election is told before the next invitation.
+const NEWS_STANDS: Micros = Micros::from_millis(100);
+/// How long an invitation stands before the page accepts it: seven seconds on the screen.
+const INVITATION_STANDS: Micros = Micros::from_millis(140);
+/// If the large side has no leader by then, other faults keep it from electing one.
+const ELECTION_WAIT_MAX: Micros = Micros::from_millis(2_000);
+
+#[derive(Clone, Debug, PartialEq)]
 pub enum Invitation {
-    StopLeader,
-    CutLink,
+    StopLeader(NodeId),
     SplitNetwork,
+    Heal,
+    /// At least one node is stopped.
+    Repair(Undo),
 }
 
 impl Invitation {
-    pub const ALL: [Self; 3] = [Self::StopLeader, Self::CutLink, Self::SplitNetwork];
-
-    pub(super) const fn fault(self) -> Fault {
-        Fault::ALL[self as usize]
+    pub fn label(&self) -> String {
+        texts::invitation(self)
     }
 
-    /// Returns what the invitation's button does. A fault needs a leader.
-    pub fn actions(self, run: &Run) -> Vec<Action> {
-        self.fault().actions(run.cluster())
-    }
-
-    /// Returns the position of the first invitation that has not been taken up, with its button, on the stage or by
-    /// the page.
-    pub(super) fn progress(run: &Run) -> usize {
-        let mut done = [false; Self::ALL.len()];
-        for past in past_actions(run) {
-            let accepted = match past.action {
-                Action::Stop { node } if has_led(node, past, run) => Self::StopLeader,
-                _ if has_cut_leader(past, run) => Self::CutLink,
-                Action::Partition { .. } => Self::SplitNetwork,
-                _ => continue,
-            };
-            done[accepted as usize] = true;
+    /// Returns the invitation that is open.
+    pub(super) fn of(run: &Run) -> Option<Self> {
+        let cluster = run.cluster();
+        if Voters::of(cluster).are_too_few() {
+            return Undo::of(run).map(Self::Repair);
         }
-        done.iter().take_while(|done| **done).count()
-    }
-}
-
-/// Returns what a click on the client does: it writes the next value of `x`.
-pub fn next_write(run: &Run) -> Action {
-    example(run, Recipient::Leader.node(run.cluster()))
-}
-
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Invitations {
-    /// The number of the sentence that has been reached, while its dots take the place of the invitations.
-    pub sentence: Option<usize>,
-    pub says: Option<String>,
-    /// The invitation whose button is shown, and what it does. It does nothing while its story is being told.
-    pub button: Option<(Invitation, Vec<Action>)>,
-    pub undo: Option<Undo>,
-    /// Once every invitation has been taken up, and all faults are over.
-    pub ending: Option<Ending>,
-    /// `true` while nothing but writes have been done to the cluster.
-    pub is_before_fault: bool,
-}
-
-impl Invitations {
-    /// Returns the invitation that waits for the visitor, unless they are asked to undo a fault.
-    pub fn open(&self) -> Option<Invitation> {
-        let (invitation, actions) = self.button.as_ref()?;
-        (!actions.is_empty()).then_some(*invitation)
-    }
-
-    pub const fn is_asking(&self) -> bool {
-        self.says.is_some()
-    }
-
-    /// Returns the end of the present faults, if the visitor is asked for it.
-    pub fn asked_undo(&self) -> Option<&Undo> {
-        (self.undo.as_ref()).filter(|_| {
-            self.is_asking() && self.says.as_deref() != self.open().map(|open| texts::invitation(open).now())
-        })
-    }
-
-    pub(super) fn of(script: &OpeningScript, run: &Run) -> Self {
-        let is_before_fault = (past_actions(run).iter())
-            .all(|done| matches!(done.action, Action::Submit { .. }) || starts_writing(&done.action));
-        let (progress, undo) = (Invitation::progress(run), Undo::of(run));
-        let is_due = Patience::VISITOR.is_over(run);
-        // A cut between followers has no story to wait for.
-        let fault = undo.as_ref().filter(|_| !is_unharmed(run.cluster()));
-        let is_teaching = teaching::goes_on(run);
-        // A fault that holds up the sentences must be undone first.
-        let is_stuck = undo.is_some() && Patience::VISITOR.has_held_up(run) && teaching::step(run).is_none();
-        if is_teaching && !is_stuck {
-            return Self {
-                sentence: Some(teaching::number(run)),
-                is_before_fault,
-                ..Self::default()
-            };
+        if event_time(cluster) < told_at(run) {
+            return None;
         }
-        let next = Invitation::ALL
-            .get(progress)
-            .filter(|_| is_due && fault.is_none());
-        let asked_undo = || {
-            undo.as_ref()
-                .map(|undo| texts::undo(undo, only_cut_link(run), is_teaching, !islands(run).is_empty()))
-        };
-        let last = Invitation::ALL[progress.saturating_sub(1)];
-        let has_ended =
-            progress == Invitation::ALL.len() && is_due && undo.is_none() && is_unharmed(run.cluster());
-        Self {
-            says: next
-                .map(|next| texts::invitation(*next).into())
-                .or_else(asked_undo)
-                .filter(|_| is_due),
-            button: Some(next.map_or((last, Vec::new()), |next| (*next, next.actions(run)))),
-            ending: has_ended.then(|| Ending::of(script, run)).flatten(),
-            undo,
-            sentence: None,
-            is_before_fault,
+        let stages = Stages::of(run);
+        let is_ready = stages.contain(Stage::Write) && is_settled(cluster);
+        // A cut between followers need not be healed first.
+        if is_ready && !stages.contain(Stage::Fail) {
+            return cluster.leader().map(Self::StopLeader);
+        }
+        match Undo::of(run) {
+            Some(_) if !has_shown_its_cost(run, Patience::VISITOR) => None,
+            Some(undo) if undo.restarts.is_empty() => Some(Self::Heal),
+            Some(undo) => Some(Self::Repair(undo)),
+            None => (is_ready && !stages.contain(Stage::Split)).then_some(Self::SplitNetwork),
         }
     }
+
+    /// Returns `true` once the page accepts in the visitor's place. Who has stopped most nodes is left to restart them.
+    pub(super) fn is_overdue(&self, run: &Run) -> bool {
+        let cluster = run.cluster();
+        event_time(cluster) >= told_at(run).plus(INVITATION_STANDS)
+            && match self {
+                Self::StopLeader(_) | Self::SplitNetwork => true,
+                Self::Heal | Self::Repair(_) => {
+                    !Voters::of(cluster).are_too_few() && has_shown_its_cost(run, Patience::PAGE)
+                }
+            }
+    }
 }
 
-/// Returns the ends of a cut link, unless another is cut too.
-fn only_cut_link(run: &Run) -> Option<(NodeId, NodeId)> {
-    let cuts = run.cluster().links().filter(|link| link.cut);
-    let mut ends = cuts.map(|link| (link.from.min(link.to), link.from.max(link.to)));
-    ends.next().filter(|first| ends.all(|other| other == *first))
+/// Returns `true` once all stages have been shown, and all faults are over.
+pub(super) fn are_all_over(run: &Run) -> bool {
+    event_time(run.cluster()) >= told_at(run)
+        && Undo::of(run).is_none()
+        && Stages::of(run).in_order().len() == Stage::ALL.len()
+        && is_settled(run.cluster())
+}
+
+/// Returns the time by which the latest action, election and confirmation have been told.
+fn told_at(run: &Run) -> Instant {
+    let cluster = run.cluster();
+    let acted = (past_actions(run).last())
+        .filter(|last| !matches!(last.action, Action::Submit { .. }))
+        .map(|last| last.stamp.at.plus(NEWS_STANDS));
+    let elected = (run.timeline().reigns.iter())
+        .rfind(|reign| reign.from <= cluster.now())
+        .map(|reign| reign.from.plus(NEWS_STANDS));
+    let confirmed = writes::named(cluster).filter_map(|write| match write.state {
+        SubmissionState::Done { at, .. } => Some(*at),
+        _ => None,
+    });
+    confirmed.chain(acted).chain(elected).max().unwrap_or_default()
+}
+
+/// Returns `true` if all nodes follow one leader and have its entries, apart from routine writes.
+fn is_settled(cluster: &Cluster) -> bool {
+    let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
+        return false;
+    };
+    if writes::is_waiting(cluster) || !is_unharmed(cluster) {
+        return false;
+    }
+    if cluster.is_writing() {
+        return has_recovered(cluster);
+    }
+    let mut followers = leader
+        .status
+        .progress
+        .iter()
+        .filter(|peer| peer.peer != leader.id);
+    !is_replicating(cluster) && followers.all(|peer| peer.matched >= leader.status.last.index)
+}
+
+/// A fault that the opening has answered with a write has shown its cost once a write is confirmed.
+fn has_shown_its_cost(run: &Run, patience: Patience) -> bool {
+    let cluster = run.cluster();
+    match past_actions(run).last() {
+        // The page restarts the old leader unasked.
+        Some(last) if is_write(&last.action, WITHOUT_LEADER) => false,
+        Some(last) if is_write(&last.action, ON_SMALL_SIDE) => {
+            event_time(cluster).since(last.stamp.at) >= ELECTION_WAIT_MAX
+        }
+        Some(last) if is_write(&last.action, ON_LARGE_SIDE) => {
+            !writes::is_waiting(cluster) || event_time(cluster).since(last.stamp.at) >= ELECTION_WAIT_MAX
+        }
+        _ => patience.is_over(run),
+    }
 }

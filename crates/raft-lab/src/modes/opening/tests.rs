@@ -1,6 +1,7 @@
 //! Tests of the opening, played frame by frame as the page does.
 
 mod audience;
+mod clicks;
 mod early_click;
 mod free_visits;
 mod links;
@@ -10,11 +11,14 @@ mod place;
 mod reader;
 mod script;
 pub(crate) mod visit;
+mod watcher;
 mod whole_visits;
 
 use crate::Lab;
-use crate::modes::opening::invitations::{Invitation, Invitations};
+use crate::modes::opening::next_write;
+use crate::modes::opening::progress::{Invitation, Stage};
 use crate::playback::clock::Speed;
+use crate::topology::running::runs;
 use raft_sim::{Action, Instant, Micros, NodeId, Observed, Role};
 
 const FRAME_MICROS: u64 = 100_000;
@@ -29,13 +33,17 @@ fn first_visit(speed: Speed) -> Lab {
     lab
 }
 
-fn invitations(lab: &Lab) -> Invitations {
-    lab.invitations()
+fn invitation(lab: &Lab) -> Option<Invitation> {
+    lab.opening_progress().invitation
 }
 
-/// The invitation that waits for the visitor.
-fn open_invitation(lab: &Lab) -> Option<Invitation> {
-    lab.invitations().open()
+fn has_ended(lab: &Lab) -> bool {
+    lab.opening_progress().has_ended
+}
+
+fn text(lab: &Lab) -> String {
+    let caption = lab.caption();
+    format!("{} {}", caption.says, caption.why)
 }
 
 fn frame(lab: &mut Lab) {
@@ -64,4 +72,18 @@ fn press_right(lab: &mut Lab) {
 fn links() -> Vec<(NodeId, NodeId)> {
     let pairs = NODES.into_iter().flat_map(|a| NODES.map(|b| (a, b)));
     pairs.filter(|(a, b)| a < b).collect()
+}
+
+/// Five nodes, ten links and the client.
+const TARGETS: u64 = 16;
+const CLIENT: u64 = 15;
+
+fn click(lab: &mut Lab, target: u64) {
+    let target = usize::try_from(target).unwrap();
+    match (NODES.get(target), links().get(target.wrapping_sub(NODES.len()))) {
+        (Some(&node), _) if runs(lab.cluster(), node) => assert!(lab.act(Action::Stop { node })),
+        (Some(&node), _) => assert!(lab.act(Action::Restart { node })),
+        (_, Some(&(a, b))) => lab.toggle_link(a, b),
+        _ => assert!(lab.act(next_write(lab.run()))),
+    }
 }

@@ -1,36 +1,43 @@
 //! The captions of the opening.
 
 use super::invitations::Invitation;
-use super::script::Step;
+use super::stages::Stage;
+use super::step::Step;
 use crate::i18n::{Text, language};
-use crate::modes::faults::Undo;
-use crate::nouns::{Marked, command, node_name};
+use crate::nouns::{command, node_name};
 use crate::say;
-use crate::story::texts::names;
-use raft_sim::traffic::KEY;
-use raft_sim::{NodeId, Term};
+use raft_sim::{Term, letter};
 
-/// More names would not fit on one line of a phone.
-const NAMED_NODES_MAX: usize = 3;
-
-fn first_step() -> (String, String) {
-    (
-        say!(
-            "First, the nodes elect a leader.",
-            "Zuerst wählen die Knoten einen Leader."
-        ),
-        say!(
-            "Each ring is a timer. Watch for the first to run out.",
-            "Jeder Ring ist ein Timer. Welcher läuft zuerst ab?"
-        ),
-    )
+pub(super) const fn stage(stage: Stage) -> Text {
+    match stage {
+        Stage::Elect => Text::new("Elect", "Wahl"),
+        Stage::Write => Text::new("Write", "Schreiben"),
+        Stage::Fail => Text::new("Fail", "Ausfall"),
+        Stage::Split => Text::new("Split", "Trennung"),
+        Stage::Heal => Text::new("Heal", "Heilung"),
+    }
 }
 
-/// Returns the main sentence of a step and the line below it.
-pub(super) fn step(step: Step) -> (String, String) {
-    let write = command("x=5");
+/// Returns the main sentence of a step and the line below it. Together they have at most 17 words, unless they stand
+/// during an invitation: the pace gives no caption more time than that.
+#[allow(clippy::too_many_lines, reason = "a table of sentences")]
+pub(super) fn step(step: Step, is_by_page: bool) -> (String, String) {
+    let [x5, y2, x3, x8] = ["x=5", "y=2", "x=3", "x=8"].map(command);
+    let who = match is_by_page {
+        true => Text::new("This page has", "Diese Seite hat"),
+        false => Text::new("You", "Du hast"),
+    };
     match step {
-        Step::Waiting => first_step(),
+        Step::Waiting => (
+            say!(
+                "First, the nodes elect a leader.",
+                "Zuerst wählen die Knoten einen Leader."
+            ),
+            say!(
+                "Each ring is a timer. Watch which one runs out first.",
+                "Jeder Ring ist ein Timer. Welcher läuft zuerst ab?"
+            ),
+        ),
         Step::Candidate(node, Term(term)) => {
             let node = node_name(node);
             (
@@ -54,28 +61,18 @@ pub(super) fn step(step: Step) -> (String, String) {
                 ),
             )
         }
-        Step::Elected(node, Term(term)) => {
-            let node = node_name(node);
+        Step::Elected { leader, reaches_all } => {
+            let leader = node_name(leader);
             (
-                say!("{node} is the leader.", "{node} ist der Leader."),
-                say!(
-                    "It marks the start of term {term} in the log.",
-                    "Er vermerkt den Beginn von Term {term} im Log."
-                ),
-            )
-        }
-        Step::Heartbeats(node, has_cut) => {
-            let node = node_name(node);
-            (
-                say!("{node} sends heartbeats.", "{node} sendet Heartbeats."),
-                match has_cut {
+                say!("{leader} is the leader.", "{leader} ist der Leader."),
+                match reaches_all {
                     true => say!(
-                        "Each dot that arrives refills a timer.",
-                        "Jeder Punkt, der ankommt, füllt einen Timer auf."
+                        "Its heartbeats refill the timers, so nobody starts an election.",
+                        "Seine Heartbeats füllen die Timer auf, also startet niemand eine Wahl."
                     ),
                     false => say!(
-                        "Each dot refills a timer, so nobody starts an election.",
-                        "Jeder Punkt füllt einen Timer auf, also startet niemand eine Wahl."
+                        "Each of its heartbeats that arrives refills a timer.",
+                        "Jeder seiner Heartbeats, der ankommt, füllt einen Timer auf."
                     ),
                 },
             )
@@ -84,8 +81,8 @@ pub(super) fn step(step: Step) -> (String, String) {
             let node = node_name(node);
             (
                 say!(
-                    "A client sends {write} to {node}.",
-                    "Ein Client sendet {write} an {node}."
+                    "A client sends {x5} to {node}.",
+                    "Ein Client sendet {x5} an {node}."
                 ),
                 say!(
                     "Every write goes through the leader.",
@@ -97,8 +94,8 @@ pub(super) fn step(step: Step) -> (String, String) {
             let node = node_name(node);
             (
                 say!(
-                    "{node} copies {write} to the others.",
-                    "{node} kopiert {write} zu den anderen."
+                    "{node} copies {x5} to the others.",
+                    "{node} kopiert {x5} zu den anderen."
                 ),
                 say!(
                     "It stays dashed until {node} knows of three copies: a majority.",
@@ -107,35 +104,19 @@ pub(super) fn step(step: Step) -> (String, String) {
             )
         }
         Step::Committed => (
-            say!("{write} is committed.", "{write} ist committet."),
+            say!("{x5} is committed.", "{x5} ist committet."),
             say!(
                 "It now survives even if any two nodes fail.",
                 "Es bleibt jetzt erhalten, auch wenn zwei Knoten ausfallen."
             ),
         ),
-        Step::KeepsWriting => {
-            let first = command(&format!("{KEY}=1"));
-            (
-                say!(
-                    "The client keeps writing: it counts up from {first}.",
-                    "Der Client schreibt weiter: Er zählt ab {first} hoch."
-                ),
-                say!(
-                    "This is slow motion: each write takes a tenth of a second.",
-                    "Das ist Zeitlupe: Jeder Eintrag braucht eine Zehntelsekunde."
-                ),
-            )
-        }
-        Step::Failed(node) => {
+        Step::Stopped(node) => {
             let node = node_name(node);
             (
+                say!("{who} stopped {node}.", "{who} {node} gestoppt."),
                 say!(
-                    "This page has stopped {node} for you.",
-                    "Diese Seite hat {node} für dich gestoppt."
-                ),
-                say!(
-                    "Writes stop, and the timers run down.",
-                    "Das Schreiben stockt, und die Timer laufen ab."
+                    "The client's {y2} waits, and the timers run down.",
+                    "Der Client wartet mit {y2}, und die Timer laufen ab."
                 ),
             )
         }
@@ -154,24 +135,105 @@ pub(super) fn step(step: Step) -> (String, String) {
             (
                 say!("{node} takes over.", "{node} übernimmt."),
                 say!(
-                    "The cluster has a leader again, and {write} is still there.",
-                    "Der Cluster hat wieder einen Leader, und {write} ist noch da."
+                    "{x5} is still there, and the client tries {y2} again.",
+                    "{x5} ist noch da, und der Client versucht {y2} erneut."
                 ),
             )
         }
-        Step::Restarted(node) => {
+        Step::CommittedWithout(node) => {
+            let node = node_name(node);
+            (
+                say!("{y2} is committed.", "{y2} ist committet."),
+                say!(
+                    "{node} is missing, but three of the five nodes are enough.",
+                    "{node} fehlt, aber drei der fünf Knoten genügen."
+                ),
+            )
+        }
+        Step::Returned(node) => {
+            let node = node_name(node);
+            (
+                say!("{who} restarted {node}.", "{who} {node} neu gestartet."),
+                say!(
+                    "It has missed {y2}, and gets it from the new leader.",
+                    "Er hat {y2} verpasst und bekommt es vom neuen Leader."
+                ),
+            )
+        }
+        Step::CutOff(node) => {
+            let node = node_name(node);
+            (
+                say!("{who} split the network.", "{who} das Netz getrennt."),
+                say!(
+                    "The leader {node} is on the small side.",
+                    "Der Leader {node} ist auf der kleinen Seite."
+                ),
+            )
+        }
+        Step::WritingOnSmallSide(node) => {
             let node = node_name(node);
             (
                 say!(
-                    "This page has restarted {node}.",
-                    "Diese Seite hat {node} neu gestartet."
+                    "A second client sends {x3} to {node}.",
+                    "Ein zweiter Client sendet {x3} an {node}."
                 ),
                 say!(
-                    "The leader will send what it has missed.",
-                    "Der Leader wird ihm senden, was er verpasst hat."
+                    "{node} reaches no majority, so it cannot commit.",
+                    "{node} erreicht keine Mehrheit, also kann er nicht committen."
                 ),
             )
         }
+        Step::ElectedOnLargeSide(node) => {
+            let node = node_name(node);
+            (
+                say!("The large side elects {node}.", "Die große Seite wählt {node}."),
+                say!(
+                    "The first client sends {x8} to this new leader.",
+                    "Der erste Client sendet {x8} an diesen neuen Leader."
+                ),
+            )
+        }
+        Step::TwoLeaders { newer } => {
+            let newer = node_name(newer);
+            (
+                say!(
+                    "There are two leaders, but only {newer} can commit.",
+                    "Es gibt zwei Leader, aber nur {newer} kann committen."
+                ),
+                say!(
+                    "{x8} is committed. {x3} stays dashed.",
+                    "{x8} ist committet. {x3} bleibt gestrichelt."
+                ),
+            )
+        }
+        Step::Healed => (
+            say!("{who} healed the network.", "{who} das Netz wieder verbunden."),
+            say!(
+                "The two leaders can hear each other again.",
+                "Die beiden Leader können einander wieder hören."
+            ),
+        ),
+        Step::SteppedDown { older, newer } => {
+            let older = node_name(older);
+            let newer = node_name(newer);
+            (
+                say!(
+                    "The old leader {older} steps down.",
+                    "Der alte Leader {older} tritt zurück."
+                ),
+                say!(
+                    "It has learned that {newer} has a newer term.",
+                    "Er hat erfahren, dass {newer} einen neueren Term hat."
+                ),
+            )
+        }
+        Step::Replaced => (
+            say!("{x3} is replaced by {x8}.", "{x3} wird durch {x8} ersetzt."),
+            say!(
+                "It was never committed, so nobody was promised it.",
+                "Es war nie committet, also wurde es niemandem zugesagt."
+            ),
+        ),
         Step::TooFew => (
             say!("Too few nodes are running.", "Es laufen zu wenige Knoten."),
             say!(
@@ -182,49 +244,22 @@ pub(super) fn step(step: Step) -> (String, String) {
     }
 }
 
-/// `link` is the only link that is cut.
-pub(super) fn undo(
-    undo: &Undo,
-    link: Option<(NodeId, NodeId)>,
-    is_before_writes: bool,
-    is_split: bool,
-) -> String {
-    let request = match (undo.heals, undo.restarts.len(), link) {
-        (true, 0, _) if is_split => say!("Heal the split", "Verbinde alle"),
-        (true, 0, Some((a, b))) => {
-            let (a, b) = (node_name(a), node_name(b));
-            say!("Heal {a}\u{2013}{b}", "Verbinde {a}\u{2013}{b}")
-        }
-        (true, 0, None) => say!("Heal all", "Verbinde alle"),
-        (false, ..=NAMED_NODES_MAX, _) => {
-            let who = names(&undo.restarts);
-            say!("Restart {who}", "Starte {who} neu")
-        }
-        _ => say!("Bring all back", "Hol alle zurück"),
-    };
-    let question = match (undo.heals, undo.restarts.len()) {
-        _ if is_before_writes => Text::new("What happens?", "Was passiert?"),
-        (true, 0) if is_split => Text::new("Whose log wins?", "Wessen Log gewinnt?"),
-        (true, 0) => Text::new("Does the leader stay?", "Bleibt der Leader?"),
-        (false, 1) => Text::new("Does it catch up?", "Holt er auf?"),
-        _ => Text::new("Is a write lost?", "Fehlt etwas?"),
-    };
-    let mut plain = format!("{request}. {question}");
-    Marked::default().take_from(&mut plain);
-    plain
-}
-
-pub(super) const fn invitation(invitation: Invitation) -> Text {
+pub(super) fn invitation(invitation: &Invitation) -> String {
     match invitation {
-        Invitation::StopLeader => Text::new(
-            "Stop the leader. Who takes over?",
-            "Stoppe den Leader. Wer übernimmt?",
-        ),
-        Invitation::CutLink => Text::new(
-            "Cut a link. Who notices?",
-            "Trenne eine Verbindung. Wer merkt es?",
-        ),
-        Invitation::SplitNetwork => Text::new("Split the network. Who leads?", "Trenne das Netz. Wer führt?"),
+        Invitation::StopLeader(node) => {
+            let node = letter(*node);
+            say!("Stop {node}", "{node} stoppen")
+        }
+        Invitation::SplitNetwork => say!("Split the network", "Netz trennen"),
+        Invitation::Heal => say!("Heal the network", "Netz verbinden"),
+        Invitation::Repair(undo) => match undo.restarts[..] {
+            _ if undo.heals => say!("Repair all", "Alles beheben"),
+            [node] => {
+                let node = letter(node);
+                say!("Restart {node}", "{node} starten")
+            }
+            _ => say!("Restart all", "Alle starten"),
+        },
     }
 }
 
@@ -241,8 +276,8 @@ pub(super) fn faults_caused(causes: (bool, bool)) -> String {
         (false, _) => Text::new("This page", "Diese Seite hat"),
     };
     say!(
-        "{who} stopped the leader, cut a link and split the network.",
-        "{who} den Leader gestoppt, eine Verbindung getrennt und das Netz geteilt."
+        "{who} stopped a leader, and cut one off.",
+        "{who} einen Leader gestoppt und einen abgeschnitten."
     )
 }
 

@@ -79,12 +79,8 @@ fn is_ignored(cluster: &Cluster, candidate: NodeId, leader: NodeId) -> bool {
 
 /// Returns `None` unless the newest leader is the only one with a majority.
 fn several_leaders(cluster: &Cluster, leader: NodeId, older: &[NodeId]) -> Option<Caption> {
-    let (reach, members) = (Reach::of(cluster), cluster.configuration());
-    let has_majority = |node: &NodeId| {
-        let reached = (members.voters().iter())
-            .filter(|voter| runs(cluster, **voter) && reach.are_connected(*node, **voter));
-        reached.count() >= members.majority()
-    };
+    let reach = Reach::of(cluster);
+    let has_majority = |node: &NodeId| reach.has_majority(cluster, *node);
     if !has_majority(&leader) || older.iter().any(has_majority) {
         return None;
     }

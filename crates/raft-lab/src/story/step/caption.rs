@@ -44,7 +44,9 @@ pub(super) fn caption(facts: &Facts<'_>, changes: &[Change], outputs: &[String])
         .or_else(|| meaning_of_action(facts));
     Caption {
         says: match facts.main.what {
-            EventKind::Acted(Action::Submit { .. }) => format!("{subject} {says}."),
+            EventKind::Acted(Action::Submit { .. } | Action::SubmitOnce { .. }) => {
+                format!("{subject} {says}.")
+            }
             _ => with_capital(&format!("{subject} {says}.")),
         },
         why: why.as_deref().map(sentence).unwrap_or_default(),

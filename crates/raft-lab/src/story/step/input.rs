@@ -70,7 +70,9 @@ pub(super) fn title(facts: &Facts<'_>) -> String {
             &node_name(*node).to_string(),
         ),
         // A command keeps its case.
-        EventKind::Acted(Action::Submit { .. }) => i18n::describe(facts.input).title(),
+        EventKind::Acted(Action::Submit { .. } | Action::SubmitOnce { .. }) => {
+            i18n::describe(facts.input).title()
+        }
         _ => with_capital(&i18n::describe(facts.input).title()),
     }
 }

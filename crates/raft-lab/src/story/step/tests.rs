@@ -320,7 +320,8 @@ fn crash_shows_a_replaced_entry_that_returns_from_the_disk() {
         lab.advance_to(Instant(2_000_000));
         let node = lab.cluster().leader().unwrap();
         lab.partition(&[node], None);
-        write(&mut lab, "set y 7");
+        let command = "set y 7".to_owned();
+        lab.act(Action::SubmitOnce { node, command });
         lab.advance_to(Instant(4_000_000));
         let second = |lab: &Lab| lab.cluster().entry(node, Index(2)).unwrap().id;
         let old = second(&lab);
@@ -404,7 +405,7 @@ fn client_of_the_first_run_writes_once_while_the_user_steps_and_keeps_writing_wh
         played.frame(1_000);
     }
     assert!(played.cluster().is_writing());
-    assert_eq!(stepped.run().actions(), &played.run().actions()[..1]);
+    assert_eq!(stepped.run().actions(), &played.run().actions()[..2]);
     assert!(
         steps
             .iter()

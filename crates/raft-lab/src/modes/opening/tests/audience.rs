@@ -1,6 +1,6 @@
 //! Reads along during a visit, and notes what the captions get wrong or leave out.
 
-use super::frame;
+use super::{frame, text};
 use crate::Lab;
 use crate::command::Command;
 use crate::conditions::sets_conditions;
@@ -48,11 +48,6 @@ pub(super) fn unmarked_nouns(caption: &Caption) -> Vec<String> {
     let plain = (caption.marked.iter().flat_map(Marked::pieces)).filter(|(_, noun)| noun.is_none());
     let plain = plain.filter(|(text, _)| NOUN.is_match(&ARTICLE.replace_all(text, "")));
     plain.map(|(text, _)| format!("unmarked noun: {text}")).collect()
-}
-
-fn text(lab: &Lab) -> String {
-    let caption = lab.caption();
-    format!("{} {}", caption.says, caption.why)
 }
 
 #[derive(Default)]

@@ -1,47 +1,37 @@
-//! A sweep over first visits with one click during the numbered sentences: on any node, any link, or the client.
+//! A sweep over first visits with one click before the first invitation: on any node, any link, or the client.
 //!
 //! With `--no-capture`, `RAFTARIUM_VISIT=SEED` prints the captions of one.
 
 use super::audience::Audience;
 use super::visit::number_in;
 use super::*;
-use crate::modes::opening::invitations::next_write;
 use crate::story::tests::judge::tally::Tally;
 use raft_sim::raft::random::mix;
 
-/// Five nodes, ten links and the client.
-const TARGETS: u64 = 16;
-const CLIENT: u64 = 15;
-/// Words of the numbered sentences, in their order.
-const SENTENCES: [&str; 8] = [
+/// Words of the first sentences, in their order.
+const SENTENCES: [&str; 7] = [
     "First, the nodes elect",
     "asks the others for their votes",
     "It needs three of the five votes",
-    "It marks the start of term",
-    "sends heartbeats",
+    "heartbeats",
     "Every write goes through the leader",
     "It stays dashed until",
     "It now survives",
 ];
-const CLIENT_SENTENCE: usize = 6;
+const CLIENT_SENTENCE: usize = 5;
 /// Three minutes.
 const FRAMES_MAX: u32 = 1_800;
 
-fn click(lab: &mut Lab, target: u64) {
-    let target = usize::try_from(target).unwrap();
-    match (NODES.get(target), links().get(target.wrapping_sub(NODES.len()))) {
-        (Some(&node), _) => assert!(lab.act(Action::Stop { node })),
-        (_, Some(&(a, b))) => lab.toggle_link(a, b),
-        _ => assert!(lab.act(next_write(lab.run()))),
-    }
-}
-
 fn frames_of_sentences() -> [u64; SENTENCES.len()] {
-    let (mut lab, mut frames) = (first_visit(Speed::AUTO), [0; SENTENCES.len()]);
-    let mut bound = sweep::Bound::new(3_000, "the last sentence to end");
-    while let Some(number) = invitations(&lab).sentence {
+    let mut lab = first_visit(Speed::AUTO);
+    let mut frames = [0; SENTENCES.len()];
+    let mut bound = sweep::Bound::new(3_000, "the first invitation");
+    while !lab.is_invited() {
         bound.count();
-        frames[number - 1] += 1;
+        frames[SENTENCES
+            .iter()
+            .position(|words| text(&lab).contains(words))
+            .unwrap()] += 1;
         frame(&mut lab);
     }
     frames
@@ -57,7 +47,7 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
     );
     let sentence = usize::try_from(round.saturating_sub(1)).unwrap() % SENTENCES.len() + 1;
     let mut lab = first_visit(Speed::AUTO);
-    play_until(&mut lab, |lab| invitations(lab).sentence == Some(sentence));
+    play_until(&mut lab, |lab| text(lab).contains(SENTENCES[sentence - 1]));
     for _ in 0..round.min(1) * (mix(seed, 0) % frames[sentence - 1]) {
         frame(&mut lab);
     }
@@ -72,7 +62,7 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
     let is_click_told = ["You ", "client sends"]
         .iter()
         .any(|words| lab.caption().says.contains(words));
-    let (mut has_election, mut has_commit, mut has_failover) = (sentence >= 4, sentence == 8, false);
+    let (mut has_election, mut has_commit, mut has_failover) = (sentence >= 4, sentence == 7, false);
     for number in 0..FRAMES_MAX {
         let (caption, leader) = (lab.caption(), lab.cluster().leader());
         let announces = ["is the leader", "is leader of term", "takes over"]
@@ -82,12 +72,11 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
         has_commit |= caption.says == "x=5 is committed.";
         has_failover |= announces && stopped_leader.is_some();
         said = said + &caption.says + &caption.why;
-        if has_failover && lab.cluster().is_writing() {
+        if has_failover && has_commit && said.contains(SENTENCES[6]) {
             break;
         }
         if accepts && number % 20 == 0 && lab.is_invited() {
-            lab.next_sentence();
-            lab.play(true);
+            lab.accept_invitation();
             audience.note_gesture(&lab);
         } else {
             audience.frame(&mut lab);
@@ -120,7 +109,7 @@ fn opening_goes_on_after_any_early_click() {
     let seeds: Vec<_> = match only {
         Some(seed) => vec![seed],
         None => (0..TARGETS)
-            .chain(sweep::sample(TARGETS..TARGETS * 2 * 9))
+            .chain(sweep::sample(TARGETS..TARGETS * 2 * 8))
             .collect(),
     };
     let frames = frames_of_sentences();
@@ -132,30 +121,16 @@ fn opening_goes_on_after_any_early_click() {
 }
 
 #[test]
-fn three_stops_at_once_are_undone_without_a_question_about_writes() {
+fn page_waits_for_a_visitor_who_has_stopped_most_nodes() {
     let mut lab = first_visit(Speed::AUTO);
     lab.act_all(NODES[..3].iter().map(|&node| Action::Stop { node }));
-    play_until(&mut lab, Lab::is_invited);
-    assert_eq!(
-        invitations(&lab).says.unwrap(),
-        "Restart A, B and C. What happens?"
-    );
-    lab.next_sentence();
-    lab.play(true);
-    play_until(&mut lab, |lab| lab.caption().why.contains(SENTENCES[7]));
+    (0..1_000).for_each(|_| frame(&mut lab));
+    assert_eq!(lab.caption().says, "Too few nodes are running.");
+    assert_eq!(invitation(&lab).unwrap().label(), "Restart all");
+    lab.accept_invitation();
+    assert_ne!(lab.caption().says, "Too few nodes are running.");
+    play_until(&mut lab, |lab| lab.caption().why.contains(SENTENCES[6]));
     play_until(&mut lab, |lab| {
-        open_invitation(lab) == Some(Invitation::StopLeader)
+        matches!(invitation(lab), Some(Invitation::StopLeader(_)))
     });
-}
-
-#[test]
-fn next_and_the_dots_lead_on_after_an_early_click() {
-    for target in 0..CLIENT {
-        let mut lab = first_visit(Speed::AUTO);
-        click(&mut lab, target);
-        for number in [7, 4, 8] {
-            lab.go_to_sentence(number);
-            assert_eq!(invitations(&lab).sentence, Some(number), "target {target}");
-        }
-    }
 }

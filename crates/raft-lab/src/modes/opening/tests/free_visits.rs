@@ -91,7 +91,7 @@ fn captions_and_rows_are_true_with_figure_2_only() {
 fn first_click_on_each_link_says_what_follows() {
     for (a, b) in links() {
         let mut lab = first_visit(Speed::AUTO);
-        play_until(&mut lab, |lab| open_invitation(lab).is_some());
+        play_until(&mut lab, Lab::is_invited);
         lab.toggle_link(a, b);
         let caption = lab.caption();
         if a == NodeId(1) {
@@ -104,7 +104,6 @@ fn first_click_on_each_link_says_what_follows() {
                 .ends_with("followers talk only to the leader. Try a link of A."),
             "{caption:?}"
         );
-        assert_eq!(open_invitation(&lab), Some(Invitation::StopLeader));
         lab.act_all(caption.remedy.unwrap().actions);
         assert!(lab.caption().why.contains("no longer hears A"));
     }

@@ -4,6 +4,7 @@ use super::audience::Reader;
 use super::*;
 use crate::actions::replay::toggle;
 use crate::command::Command;
+use crate::conditions::default_run;
 use crate::conditions::rule::{Rule, current_settings};
 use crate::story::caption::Caption;
 use crate::story::lines::Line;
@@ -180,10 +181,10 @@ fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() 
 }
 
 #[test]
-fn follower_behind_a_cut_link_takes_over_once_if_nobody_writes() {
+fn with_no_ops_follower_behind_a_cut_link_takes_over_once_if_nobody_writes() {
     let mut visit = Visit::at(0);
-    visit.act(|lab| lab.act_all([Action::StopWriting]));
-    visit.watch(200);
+    visit.act(|lab| *lab = Lab::new(default_run::settings(), default_run::SEED, Speed::AUTO).unwrap());
+    visit.watch(800);
     visit.act(|lab| lab.toggle_link(NodeId(1), NodeId(3)));
     visit.watch(3_000);
     assert_eq!(visit.leader(), Some((NodeId(3), 2)));

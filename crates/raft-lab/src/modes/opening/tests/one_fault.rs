@@ -73,11 +73,9 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
         let cluster = lab.cluster();
         if seen.replace(lab.event()) != Some(lab.event()) {
             elected = elected.or_else(|| Some(Facts(cluster).term(Facts(cluster).working_leader()?)));
-            let invitation = open_invitation(&lab);
-            assert!(
-                invitation != Some(Invitation::StopLeader) || cluster.leader().is_some(),
-                "{case}"
-            );
+            if let Some(Invitation::StopLeader(node)) = invitation(&lab) {
+                assert_eq!(cluster.leader(), Some(node), "{case}");
+            }
             for clause in judge::clauses(&lab.caption(), cluster) {
                 if clause.is_true && !mixes_sides(&clause, Facts(cluster)) {
                     findings.checked += 1;
@@ -107,7 +105,8 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
         .flat_map(|action| std::iter::repeat_n(action, sweep::cases(START_TIMES_PER_ACTION)));
     for action in cases {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        visit(&action, Instant(140_000 + (seed >> 33) % 520_000), &mut findings);
+        // After these moments, the page has stopped the leader.
+        visit(&action, Instant(140_000 + (seed >> 33) % 400_000), &mut findings);
     }
     let elections = &findings.elections;
     let slow = elections.iter().filter(|terms| **terms > 2).count();
@@ -130,7 +129,7 @@ fn most_obvious_partition_elects_a_leader_at_the_first_or_second_try() {
     let isolated = vec![NODES[..2].to_vec(), NODES[2..].to_vec()];
     let mut findings = Findings::default();
     for groups in [groups, isolated] {
-        for millis in [300, 500, 650] {
+        for millis in [300, 420, 520] {
             let groups = groups.clone();
             visit(
                 &Action::Partition { groups },

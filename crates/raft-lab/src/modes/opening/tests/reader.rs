@@ -1,32 +1,9 @@
 //! The reader sets the pace of the opening, with *Back* and *Next*.
 
 use super::*;
-use crate::modes::opening::script::Step;
-
-fn text(lab: &Lab) -> String {
-    format!("{} {}", lab.caption().says, lab.caption().why)
-}
 
 fn watch(lab: &mut Lab, frames: u32) {
     (0..frames).for_each(|_| frame(lab));
-}
-
-#[test]
-fn arrows_and_dots_go_from_sentence_to_sentence() {
-    let mut lab = first_visit(Speed::AUTO);
-    for number in 1..=Step::NUMBERED {
-        assert_eq!(invitations(&lab).sentence, Some(number));
-        lab.next_sentence();
-    }
-    assert_eq!(open_invitation(&lab), Some(Invitation::StopLeader));
-    for number in (1..=Step::NUMBERED).rev() {
-        lab.previous_sentence();
-        assert_eq!(invitations(&lab).sentence, Some(number));
-    }
-    for number in [6, 2, 8, 1, 8] {
-        lab.go_to_sentence(number);
-        assert_eq!(invitations(&lab).sentence, Some(number));
-    }
 }
 
 #[test]
@@ -35,7 +12,7 @@ fn sentence_waits_after_back_or_next_until_play_or_an_action() {
     for speed in [Speed::AUTO, Speed::new(1, 10)] {
         for (press, end) in [Lab::next_sentence, Lab::previous_sentence].into_iter().zip(ends) {
             let mut lab = first_visit(speed);
-            play_until(&mut lab, |lab| invitations(lab).sentence == Some(4));
+            play_until(&mut lab, |lab| lab.caption().says == "A is the leader.");
             press(&mut lab);
             let (shown, start) = (text(&lab), lab.now());
             watch(&mut lab, 600);
@@ -45,7 +22,7 @@ fn sentence_waits_after_back_or_next_until_play_or_an_action() {
             );
             end(&mut lab);
             watch(&mut lab, 300);
-            assert!(lab.playing() && lab.cluster().is_writing());
+            assert!(lab.playing() && lab.opening_progress().begun.contains(&Stage::Write));
         }
     }
 }
@@ -55,26 +32,24 @@ fn next_alone_leads_through_all_invitations_and_back_shows_each_sentence_again()
     let mut lab = first_visit(Speed::AUTO);
     let mut read = vec![text(&lab)];
     let mut bound = sweep::Bound::new(1_000, "the ending");
-    while invitations(&lab).ending.is_none() {
+    while !has_ended(&lab) {
         bound.count();
-        let before = (text(&lab), invitations(&lab).says);
+        let before = (text(&lab), invitation(&lab));
         lab.next_sentence();
-        assert_ne!((text(&lab), invitations(&lab).says), before, "Next seems dead");
+        assert_ne!((text(&lab), invitation(&lab)), before, "Next seems dead");
         watch(&mut lab, u32::try_from(read.len() % 3).unwrap() * 20);
         if text(&lab) != before.0 {
             read.push(text(&lab));
         }
         assert!(read.len() < 100, "{read:#?}");
     }
-    for words in [
-        "You stopped A",
-        "You cut the link",
-        "You split",
-        "nobody was promised",
-    ] {
+    for words in ["You stopped A", "You healed", "You split", "nobody was promised"] {
         assert!(read.iter().any(|text| text.contains(words)), "{words}: {read:#?}");
     }
-    assert!(!read.iter().any(|text| text.contains("This page")), "{read:#?}");
+    assert!(
+        read.last().unwrap().starts_with("You stopped a leader"),
+        "{read:#?}"
+    );
     for expected in read.iter().rev().skip(1) {
         lab.previous_sentence();
         assert_eq!(text(&lab), *expected, "{read:#?}");

@@ -117,11 +117,7 @@ impl Visit {
             3 if node < other => self.control(|lab| lab.toggle_link(node, other)),
             4 if node < other => self.control(|lab| lab.partition(&[node, other], None)),
             5..=10 if self.lab.modes().opening.is_newcomer() => {
-                let Invitations { button, undo, .. } = invitations(&self.lab);
-                let actions = undo
-                    .map(|undo| undo.actions())
-                    .or(button.map(|(_, actions)| actions));
-                self.control(|lab| lab.act_all(actions.unwrap_or_default()));
+                self.control(Lab::accept_invitation);
             }
             5..=8 => self.control(|lab| assert!(button.run(lab))),
             9 | 10 => {

@@ -1,0 +1,69 @@
+//! What the opening's own captions explain. Where none of them is true of the run, the story speaks.
+
+use crate::conditions::past_actions;
+use crate::modes::opening::{failover, partition, teaching};
+use crate::story::entry::short_content;
+use crate::topology::running::{Voters, runs};
+use raft_sim::{Action, Cluster, EntryView, Index, NodeId, Observed, Role, Run, Term};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Step {
+    // Elect
+    Waiting,
+    Candidate(NodeId, Term),
+    Voting(NodeId),
+    Elected {
+        leader: NodeId,
+        reaches_all: bool,
+    },
+    // Write
+    Writing(NodeId),
+    Copying(NodeId),
+    Committed,
+    // Fail
+    Stopped(NodeId),
+    CandidateAgain(NodeId),
+    TookOver(NodeId),
+    CommittedWithout(NodeId),
+    Returned(NodeId),
+    // Split
+    CutOff(NodeId),
+    WritingOnSmallSide(NodeId),
+    ElectedOnLargeSide(NodeId),
+    TwoLeaders {
+        newer: NodeId,
+    },
+    // Heal
+    Healed,
+    SteppedDown {
+        older: NodeId,
+        newer: NodeId,
+    },
+    Replaced,
+    /// Too few nodes run for an election.
+    TooFew,
+}
+
+impl Step {
+    pub(super) fn of(run: &Run) -> Option<Self> {
+        if Voters::of(run.cluster()).are_too_few() {
+            let is_after_stop = matches!(past_actions(run).last()?.action, Action::Stop { .. });
+            return is_after_stop.then_some(Self::TooFew);
+        }
+        teaching::step(run)
+            .or_else(|| failover::step(run))
+            .or_else(|| partition::step(run))
+    }
+}
+
+/// Returns the running nodes that have this role.
+pub(super) fn with_role(cluster: &Cluster, role: Role) -> Vec<NodeId> {
+    let has_role = |node: &NodeId| runs(cluster, *node) && cluster.role(*node) == Some(role);
+    cluster.node_ids().filter(has_role).collect()
+}
+
+/// Returns a node's first entry that the board labels so, such as `x=5`.
+pub(super) fn entry_with(cluster: &Cluster, node: NodeId, label: &str) -> Option<EntryView> {
+    let mut entries = (1..).map_while(|index| cluster.entry(node, Index(index)));
+    entries.find(|entry| short_content(entry) == label)
+}

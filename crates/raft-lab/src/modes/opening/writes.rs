@@ -1,0 +1,154 @@
+//! The four writes of the opening, and when each is due.
+
+use crate::conditions::rule::current_settings;
+use crate::conditions::{START_WRITING, past_actions, starts_writing};
+use crate::modes::faults::{event_time, has_led};
+use crate::topology::islands::is_replicating;
+use crate::topology::reach::Reach;
+use crate::topology::recipient::Recipient;
+use crate::topology::running::{Voters, runs};
+use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState, SubmissionView};
+
+pub(super) const FIRST: &str = "set x 5";
+pub(super) const WITHOUT_LEADER: &str = "set y 2";
+pub(super) const ON_SMALL_SIDE: &str = "set x 3";
+pub(super) const ON_LARGE_SIDE: &str = "set x 8";
+
+/// Leaves time for some rounds of heartbeats. With this value, the acknowledgements of the first write arrive one by one,
+/// and each later election that a watcher sees has one candidate.
+const FIRST_AFTER_ELECTION: Micros = Micros::from_millis(250);
+/// A write waits until the last action has been told. A follower behind a cut link times out much later.
+const ACTION_STANDS: Micros = Micros::from_millis(10);
+
+/// Returns what a click on the client does: it writes the next value of `x`.
+pub fn next_write(run: &Run) -> Action {
+    let command = (5..=u32::MAX)
+        .map(|value| format!("set x {value}"))
+        .find(|command| command != ON_LARGE_SIDE && !was_sent(run, command));
+    submit(
+        Recipient::Leader.node(run.cluster()),
+        &command.unwrap_or_default(),
+    )
+}
+
+/// Returns what the client does now in the opening. With pre-vote, which a cut link has switched on, it keeps writing.
+pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
+    let keeps_writing = || was_sent(run, FIRST) && current_settings(run.cluster()).pre_vote;
+    on_small_side(run)
+        .or_else(|| on_large_side(run))
+        .or_else(|| first(run))
+        .or_else(|| routine(run).filter(|_| keeps_writing()))
+}
+
+/// Returns what the client does now in the lab.
+pub(super) fn due_in_lab(run: &Run) -> Option<Action> {
+    let has_written = (past_actions(run).iter()).any(|done| matches!(done.action, Action::Submit { .. }));
+    match has_written {
+        true => routine(run),
+        false => first(run).filter(|_| !was_switched(run)),
+    }
+}
+
+fn first(run: &Run) -> Option<Action> {
+    let cluster = run.cluster();
+    if was_sent(run, FIRST) || !is_told(run) || is_waiting(cluster) || is_replicating(cluster) {
+        return None;
+    }
+    let leader = (cluster.leader()).filter(|leader| Reach::of(cluster).has_majority(cluster, *leader))?;
+    let reigns = &run.timeline().reigns;
+    let is_only_leader = reigns.iter().filter(|reign| reign.to.is_none()).count() == 1;
+    let is_due = event_time(cluster) >= reigns.last()?.from.plus(FIRST_AFTER_ELECTION);
+    (is_only_leader && is_due).then(|| submit(leader, FIRST))
+}
+
+/// Returns the write for a leader that has just been stopped.
+pub(super) fn without_leader(run: &Run) -> Option<Action> {
+    let cluster = run.cluster();
+    let last = past_actions(run).last()?;
+    let Action::Stop { node } = last.action else {
+        return None;
+    };
+    let is_only_news = cluster.leader().is_none()
+        && !cluster.is_writing()
+        && !is_waiting(cluster)
+        && !Reach::of(cluster).has_cuts()
+        && !Voters::of(cluster).are_too_few();
+    let is_next = confirmed_at(cluster, FIRST).is_some() && !was_sent(run, WITHOUT_LEADER);
+    (is_only_news && is_next && has_led(node, last, run)).then(|| submit(node, WITHOUT_LEADER))
+}
+
+/// A client that keeps writing gets its second client from [`Action::SplitClients`].
+fn on_small_side(run: &Run) -> Option<Action> {
+    let cluster = run.cluster();
+    let large_side = cluster.client_side();
+    if large_side.is_empty() || cluster.second_client().is_some() || cluster.is_writing() || !is_told(run) {
+        return None;
+    }
+    let node = (cluster.leader()).filter(|leader| !large_side.contains(leader) && runs(cluster, *leader))?;
+    let command = ON_SMALL_SIDE.to_owned();
+    Some(Action::SubmitOnce { node, command })
+}
+
+fn on_large_side(run: &Run) -> Option<Action> {
+    let cluster = run.cluster();
+    let leader = (cluster.leader()).filter(|leader| cluster.client_side().contains(leader))?;
+    let rival = find(cluster, ON_SMALL_SIDE).filter(|write| !write.state.is_settled())?;
+    let is_next = rival.node != leader && !was_sent(run, ON_LARGE_SIDE) && !cluster.is_writing();
+    (is_next && is_told(run) && !is_waiting(cluster)).then(|| submit(leader, ON_LARGE_SIDE))
+}
+
+fn routine(run: &Run) -> Option<Action> {
+    let cluster = run.cluster();
+    if was_switched(run) || cluster.leader().is_none() {
+        return None;
+    }
+    (is_told(run) && !is_waiting(cluster) && !is_replicating(cluster)).then_some(START_WRITING)
+}
+
+/// Returns `true` if the routine writes have been switched on or off.
+pub(super) fn was_switched(run: &Run) -> bool {
+    (past_actions(run).iter()).any(|done| starts_writing(&done.action) || done.action == Action::StopWriting)
+}
+
+fn is_told(run: &Run) -> bool {
+    (past_actions(run).last())
+        .is_none_or(|last| event_time(run.cluster()).since(last.stamp.at) >= ACTION_STANDS)
+}
+
+fn submit(node: NodeId, command: &str) -> Action {
+    let command = command.to_owned();
+    Action::Submit { node, command }
+}
+
+pub(super) fn is_write(action: &Action, wanted: &str) -> bool {
+    matches!(action, Action::Submit { command, .. } | Action::SubmitOnce { command, .. } if command == wanted)
+}
+
+pub(super) fn was_sent(run: &Run, command: &str) -> bool {
+    past_actions(run)
+        .iter()
+        .any(|done| is_write(&done.action, command))
+}
+
+/// Returns the writes that are not routine.
+pub(super) fn named(cluster: &Cluster) -> impl Iterator<Item = SubmissionView<'_>> {
+    cluster
+        .submissions()
+        .filter(|write| !cluster.is_routine(write.id))
+}
+
+pub(super) fn find<'a>(cluster: &'a Cluster, command: &str) -> Option<SubmissionView<'a>> {
+    named(cluster).find(|write| write.command.to_string() == command)
+}
+
+pub(super) fn confirmed_at(cluster: &Cluster, command: &str) -> Option<Instant> {
+    match find(cluster, command)?.state {
+        SubmissionState::Done { at, .. } => Some(*at),
+        _ => None,
+    }
+}
+
+/// Returns `true` if the first client waits for a write that is not routine.
+pub(super) fn is_waiting(cluster: &Cluster) -> bool {
+    named(cluster).any(|write| !write.state.is_settled() && Some(write.id) != cluster.second_client())
+}
