@@ -12,7 +12,10 @@ const RECOVERY: Micros = Micros::from_millis(500);
 pub(super) enum Fault {
     Split,
     CutLink,
+    /// The stop of a leader.
     Stop(NodeId),
+    /// The stops of followers have left no majority.
+    TooFew,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,6 +57,8 @@ impl EndedFault {
         let has_leader = network.working_leader().is_some();
         let lost_leader =
             (network.lost_leader.filter(|lost| lost.replaced_at.is_none())).map(|lost| lost.node);
+        let mut running = network.voters();
+        running.retain(|node| network.runs(*node));
         let fault = match *action {
             Action::MendBoth { a, b } if network.has_other_cuts(a, b) => return None,
             Action::MendAll | Action::MendBoth { .. } if network.parts().len() > 1 => Fault::Split,
@@ -63,23 +68,26 @@ impl EndedFault {
                 Fault::CutLink
             }
             Action::MendAll | Action::MendBoth { .. } if !has_leader => Fault::Stop(lost_leader?),
-            Action::Restart { node } if !has_leader && network.parts().len() == 1 => {
-                Fault::Stop(lost_leader.unwrap_or(node))
-            }
+            Action::Restart { .. } if !has_leader && network.parts().len() == 1 => match lost_leader {
+                Some(leader) => Fault::Stop(leader),
+                None if running.len() < network.needed() as usize => Fault::TooFew,
+                None => return network.ended_fault,
+            },
             Action::CutBoth { a, b } if are_followers([a, b], network) => return network.ended_fault,
             Action::Stop { node } if is_spare(node, network) => return network.ended_fault,
             Action::MendAll
             | Action::MendBoth { .. }
             | Action::Restart { .. }
             | Action::Submit { .. }
+            | Action::SubmitOnce { .. }
             | Action::KeepWriting { .. }
             | Action::StopWriting => return network.ended_fault,
             _ => return None,
         };
-        let mut running = network.voters();
-        running.retain(|node| network.runs(*node) || *action == Action::Restart { node: *node });
+        let restarted =
+            usize::from(matches!(action, Action::Restart { node } if network.voters().contains(node)));
         // The first election needs no fault, and too few running nodes are a cause of their own.
-        (network.last_leader_term().0 > 0 && running.len() >= network.needed() as usize)
+        (network.last_leader_term().0 > 0 && running.len() + restarted >= network.needed() as usize)
             .then_some(Self { fault, at })
     }
 

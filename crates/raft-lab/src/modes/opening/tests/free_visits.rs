@@ -126,3 +126,22 @@ fn german_captions_mark_their_nouns_too() {
     }
     tally.assert_empty();
 }
+
+#[test]
+fn restarted_follower_is_not_blamed_for_missing_heartbeats() {
+    // With check-quorum, the leader steps down while it has no majority.
+    let settings = raft_sim::Settings::plain().for_traffic();
+    let mut lab = Lab::new(settings, raft_sim::OPENING_SEED, Speed::AUTO).unwrap();
+    lab.advance_to(Instant(1_000_000));
+    let mut followers = NODES.to_vec();
+    followers.retain(|node| Some(*node) != lab.cluster().leader());
+    lab.act_all(followers[..3].iter().map(|&node| Action::Stop { node }));
+    lab.advance_to(Instant(2_000_000));
+    lab.act(Action::Restart { node: followers[2] });
+    play_until(&mut lab, |lab| text(lab).contains("no heartbeat came in time"));
+    assert!(
+        text(&lab).contains("Because too few nodes were running"),
+        "{}",
+        text(&lab)
+    );
+}

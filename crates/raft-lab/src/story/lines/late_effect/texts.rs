@@ -12,6 +12,7 @@ fn name(fault: Fault) -> String {
             let node = node_name(node);
             say!("Stopping {node}", "Der Stopp von {node}")
         }
+        Fault::TooFew => say!("The loss of the majority", "Der Verlust der Mehrheit"),
     }
 }
 
@@ -44,6 +45,10 @@ fn because_of(fault: Fault) -> String {
             let node = node_name(node);
             say!("Because {node} was stopped,", "Weil {node} gestoppt war,")
         }
+        Fault::TooFew => say!(
+            "Because too few nodes were running,",
+            "Weil zu wenige Knoten liefen,"
+        ),
     }
 }
 

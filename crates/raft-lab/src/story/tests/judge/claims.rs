@@ -8,6 +8,7 @@ use crate::conditions::sets_conditions;
 use crate::story::caption::STAND_MIN;
 use raft_sim::raft::RoleReason;
 use raft_sim::{Action, Event, EventKind, Instant, NodeId, Observed, Role, Running};
+use std::collections::BTreeSet;
 
 /// For a clause that explains the drawing, and claims nothing about the cluster.
 pub(super) const LEGEND: fn(&Case) -> bool = |_| true;
@@ -15,7 +16,7 @@ pub(super) const LEGEND: fn(&Case) -> bool = |_| true;
 #[rustfmt::skip]
 pub(super) const CLAIMS: &[Claim] = &[
     // Gestures.
-    (Plain, "You stopped N|N is stopped|This page has stopped NS( for you)?", |c| c.all(0, |node| !c.facts.runs(node))),
+    (Plain, "You stopped N|N is stopped|This page has stopped NS", |c| c.all(0, |node| !c.facts.runs(node))),
     (Plain, "This page has stopped # nodes", |c| u64::from(c.facts.0.nodes()) - running(c) == c.number(0)),
     (Plain, "(You|This page has) restarted NS|N is restarted|NS restart", |c| c.all(0, |node| c.facts.runs(node))),
     (Plain, "You cut the link between N and N", |c| c.facts.is_cut(c.node(0), c.node(1))),
@@ -121,16 +122,20 @@ pub(super) const CLAIMS: &[Claim] = &[
 
     // Late effects.
     (Cause, "The (split|cut link) has left the nodes without a leader", |c| c.facts.has_acted(is_cut) && c.facts.leaders().is_empty()),
-    (Cause, "Stopping N has left the nodes without a leader", |c| was_stopped(c, c.node(0)) && c.facts.leaders().is_empty()),
+    (Cause, "Stopping N has left the nodes without a leader", |c| was_stopped_as_leader(c, c.node(0)) && c.facts.leaders().is_empty()),
     (Cause, "The (split|cut link) has delayed CMD, so the client keeps trying", |c| c.facts.has_acted(is_cut)),
-    (Cause, "Stopping N has delayed CMD, so the client keeps trying", |c| was_stopped(c, c.node(0))),
+    (Cause, "Stopping N has delayed CMD, so the client keeps trying", |c| was_stopped_as_leader(c, c.node(0))),
     (Cause, "The (split|cut link) led to an election", |c| c.facts.has_acted(is_cut) && !c.facts.nodes(|node| timed_out(c, node)).is_empty()),
-    (Cause, "Stopping N led to an election", |c| was_stopped(c, c.node(0)) && !c.facts.nodes(|node| timed_out(c, node)).is_empty()),
+    (Cause, "Stopping N led to an election", |c| was_stopped_as_leader(c, c.node(0)) && !c.facts.nodes(|node| timed_out(c, node)).is_empty()),
 
     (Cause, "Because of the (split|cut link), no (heartbeat came|majority answered) in time", |c| {
         c.facts.has_acted(is_cut) && has_waited_in_vain(c) && running(c) >= c.facts.majority()
     }),
-    (Cause, "Because N was stopped, no (heartbeat came|majority answered) in time", |c| was_stopped(c, c.node(0)) && has_waited_in_vain(c)),
+    (Cause, "Because N was stopped, no (heartbeat came|majority answered) in time", |c| was_stopped_as_leader(c, c.node(0)) && has_waited_in_vain(c)),
+    (Cause, "Because too few nodes were running, no (heartbeat came|majority answered) in time", |c| have_too_few_run(c) && has_waited_in_vain(c)),
+    (Cause, "The loss of the majority has left the nodes without a leader", |c| have_too_few_run(c) && c.facts.leaders().is_empty()),
+    (Cause, "The loss of the majority has delayed CMD, so the client keeps trying", have_too_few_run),
+    (Cause, "The loss of the majority led to an election", |c| have_too_few_run(c) && !c.facts.nodes(|node| timed_out(c, node)).is_empty()),
 
     // States.
     (Effect, "No majority: # of # nodes (is|are) running", |c| c.words.numbers == [running(c), c.facts.0.nodes().into()] && running(c) < c.facts.majority()),
@@ -497,9 +502,37 @@ fn has_waited_in_vain(c: &Case) -> bool {
             .all(|node| timed_out(c, *node) || lost_quorum(c, *node))
 }
 
-fn was_stopped(c: &Case, node: NodeId) -> bool {
-    (c.facts.records())
-        .any(|record| record.node == Some(node) && matches!(record.what, EventKind::Stopped { .. }))
+fn was_stopped_as_leader(c: &Case, node: NodeId) -> bool {
+    let mut is_leader = false;
+    let mut own = c
+        .facts
+        .0
+        .journal()
+        .iter()
+        .filter(|record| record.node == Some(node));
+    own.any(|record| match record.what {
+        EventKind::Node(Event::RoleChanged { to, .. }) => {
+            is_leader = to == Role::Leader;
+            false
+        }
+        EventKind::Stopped { .. } => std::mem::take(&mut is_leader),
+        _ => false,
+    })
+}
+
+/// Returns `true` if fewer nodes than a majority were running at some time.
+fn have_too_few_run(c: &Case) -> bool {
+    let mut down = BTreeSet::new();
+    c.facts.0.journal().iter().any(|record| {
+        match record.what {
+            EventKind::Stopped { .. } | EventKind::Paused => down.insert(record.node),
+            EventKind::Acted(Action::Suspend { node }) => down.insert(Some(node)),
+            EventKind::Started { .. } | EventKind::Resumed { .. } => down.remove(&record.node),
+            EventKind::Acted(Action::Unsuspend { node }) => down.remove(&Some(node)),
+            _ => return false,
+        };
+        (down.len() as u64) + c.facts.majority() > c.facts.0.configuration().voters().len() as u64
+    })
 }
 
 fn was_asked(c: &Case, node: NodeId) -> bool {
