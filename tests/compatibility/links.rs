@@ -350,6 +350,17 @@ fn two_clients() -> Recording {
     })
 }
 
+fn submitted_once() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let node = then(1_500, vec![]).leader().expect("a leader");
+        let groups = vec![vec![node]];
+        let command = "set x 3".to_owned();
+        then(0, vec![Action::Partition { groups }]);
+        then(1_500, vec![Action::SubmitOnce { node, command }]);
+        then(1_500, vec![Action::MendAll]);
+    })
+}
+
 fn rewritten_rule() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let (rule, text) = (raft_sim::edits::RuleName::Commit, "copies == nodes".to_owned());
@@ -496,6 +507,12 @@ fn new_links() -> Vec<NewLink> {
             "two-clients",
             "a client writes on each side of a split, which then heals",
             two_clients(),
+            None,
+        ),
+        (
+            "submitted-once",
+            "a second client's only write is replaced when a split heals",
+            submitted_once(),
             None,
         ),
         (
