@@ -4,7 +4,7 @@
 use crate::i18n;
 use crate::stage::layout::{Island, Layout, count_as_f64};
 use crate::stage::scene::IslandMark;
-use crate::stage::svg::{LastDrawn, add, clear, set, set_line, set_number};
+use crate::stage::svg::{LastDrawn, add, clear, set, set_flag, set_line, set_number};
 use web_sys::Element;
 
 /// The average width of a character in a title, relative to the font size.
@@ -56,7 +56,8 @@ impl IslandSvg {
                 continue;
             };
             let background = add(&self.backgrounds, "rect", "island");
-            set(&background, "data-hue", &mark.hue.to_string());
+            let recedes = !mark.has_majority() && !mark.has_other_quorum;
+            set_flag(&background, "data-recedes", recedes);
             for (name, value) in [
                 ("x", island.bounds.left),
                 ("y", island.bounds.top),
@@ -67,7 +68,7 @@ impl IslandSvg {
                 set_number(&background, name, value);
             }
             let title = add(&self.titles, "text", "island-title");
-            set(&title, "data-hue", &mark.hue.to_string());
+            set_flag(&title, "data-recedes", recedes);
             set(&title, "text-anchor", "middle");
             set_number(
                 &title,

@@ -254,9 +254,10 @@ impl Layout {
             let area = Rect::new(area.left + GAP, area.top, area.right - GAP, area.bottom);
             (plan.ring(plan.count, area), Vec::new())
         } else {
+            let top = area.top + if plan.compact { 0.0 } else { GAP };
             plan.islands(
                 groups,
-                Rect::new(area.left + MARGIN, area.top, area.right - MARGIN, area.bottom),
+                Rect::new(area.left + MARGIN, top, area.right - MARGIN, area.bottom),
             )
         };
         Self {

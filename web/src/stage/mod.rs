@@ -294,6 +294,7 @@ impl Stage {
                 "false"
             },
         );
+        set_flag(&self.root, "data-split", !layout.islands.is_empty());
         self.apply_camera();
         self.place();
         for client in std::iter::once(&mut self.client).chain(&mut self.second_client) {

@@ -1,7 +1,7 @@
 //! The islands of a split network (groups of connected nodes), with their number of voters and whether they
 //! can commit entries.
 
-use crate::stage::scene::{Membership, hue};
+use crate::stage::scene::Membership;
 use raft_sim::{NodeId, NodeView, Running};
 
 /// A group of nodes that is cut off from all others.
@@ -14,8 +14,6 @@ pub struct IslandMark {
     pub of: usize,
     /// During a change of members, both numbers for the old voters. The fields above are then about the new ones.
     pub outgoing: Option<(usize, usize)>,
-    /// The colour of the latest term on the island.
-    pub hue: u64,
     /// True if a rewritten rule or a switch may let a minority commit.
     pub has_other_quorum: bool,
 }
@@ -41,7 +39,6 @@ impl IslandMark {
             voters,
             of,
             outgoing: joint.map(|members| half(members.outgoing())),
-            hue: hue(here().map(|node| node.status.term.0).max().unwrap_or(0)),
             nodes: group.to_vec(),
             has_other_quorum: false,
         }
