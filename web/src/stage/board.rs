@@ -11,6 +11,7 @@ mod geometry;
 pub(crate) mod grid;
 mod headings;
 mod lag;
+mod large;
 mod loss;
 mod motion;
 pub(crate) mod panel;
@@ -27,6 +28,7 @@ mod tip;
 use crate::browser;
 use crate::stage::board::geometry::Geometry;
 use crate::stage::board::grid::Grid;
+use crate::stage::board::large::LargeCells;
 use crate::stage::board::motion::Slide;
 use crate::stage::board::row::{Change, RowSvg};
 use crate::stage::board::table::{Table, Viewport};
@@ -57,9 +59,10 @@ pub(crate) struct BoardSvg {
     table: Table,
     notes: Vec<Note>,
     grid: Grid,
+    large_cells: LargeCells,
     source: LastDrawn<TableCacheKey>,
     /// What the caption is about, and which signs it leaves out.
-    subject: LastDrawn<(About, [Marked; 2], [bool; 4])>,
+    subject: LastDrawn<(About, [Marked; 2], [bool; 5])>,
     /// The given logs that are drawn. A fingerprint does not cover them.
     given: Option<given::Table>,
     /// The cell that the Tab key reaches.
@@ -92,6 +95,7 @@ impl BoardSvg {
             table: Table::default(),
             notes: Vec::new(),
             grid: Grid::default(),
+            large_cells: LargeCells::default(),
             source: LastDrawn::nothing(),
             subject: LastDrawn::nothing(),
             given: None,
@@ -167,6 +171,7 @@ impl BoardSvg {
             scene.hides_log_checks,
             scene.repairs.is_empty(),
             scene.step.is_some(),
+            scene.is_opening,
         ];
         let subject = (scene.about.clone(), scene.sentences.clone(), hidden);
         let has_other_subject = self.subject.changes_to(subject);
@@ -177,7 +182,12 @@ impl BoardSvg {
         if !self.source.changes_to(source) {
             return;
         }
-        let mut grid = Grid::new(area, scene.nodes.len() - scene.retired.len());
+        let rows = scene.nodes.len() - scene.retired.len();
+        let mut grid = if scene.is_opening && self.large_cells.suffice(cluster) {
+            Grid::large(area, rows)
+        } else {
+            Grid::new(area, rows)
+        };
         // The tapes of real nodes do not contain their state machines.
         if cluster.is_real() {
             grid = grid.without_state(grid.slots);
@@ -207,6 +217,7 @@ impl BoardSvg {
             },
             held: (is_pointed_at || selected.is_some()).then(|| self.table.used_columns()),
             is_pointed_at,
+            has_large_cells: grid.is_large,
         };
         let table = Table::of(cluster, scene, focus, viewport);
         if table != self.table || grid != self.grid || focus.notes != self.notes {

@@ -60,6 +60,8 @@ pub struct Scene {
     pub hides_log_checks: bool,
     /// True in a chapter or a card, whose few entries have room for more words.
     pub is_lesson: bool,
+    /// True in the opening, whose entries have large cells.
+    pub is_opening: bool,
     /// The node whose part the user takes.
     pub you: Option<NodeId>,
     /// The two sets of voters that decide together during a membership change.

@@ -27,7 +27,9 @@ pub(super) struct Geometry<'a> {
 
 impl Geometry<'_> {
     pub(super) fn half_gap(&self) -> f64 {
-        if self.table.is_roomy {
+        if self.grid.is_large {
+            (self.grid.slot * 0.03).max(HALF_CELL_GAP)
+        } else if self.table.is_roomy {
             HALF_CELL_GAP.min(self.grid.slot * 0.08)
         } else {
             HALF_TILE_GAP

@@ -3,6 +3,7 @@
 
 use crate::stage::badge::label_beside;
 use crate::stage::board::columns::Widths;
+use crate::stage::board::large::LARGE_CELLS;
 use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::Rect;
 use raft_sim::given::Table;
@@ -11,6 +12,7 @@ use std::ops::Range;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const ROW_PITCH_MAX: f64 = 54.0;
+const LARGE_ROW_PITCH_MAX: f64 = 76.0;
 /// A narrower board uses smaller margins and a smaller font.
 const NARROW_BELOW_WIDTH: f64 = 420.0;
 /// The room between the rows of two islands.
@@ -40,6 +42,8 @@ pub(crate) struct Grid {
     pub(crate) slot: f64,
     /// The font size of headings and remarks.
     pub(crate) font: f64,
+    /// True for the few large cells of the opening.
+    pub(crate) is_large: bool,
     rows: usize,
     rows_height: f64,
 }
@@ -70,8 +74,33 @@ impl Grid {
             slots,
             slot: (state - left) / f64::from(slots),
             font,
+            is_large: false,
             rows,
             rows_height,
+        }
+    }
+
+    /// The grid of the opening: a few large cells, a state with both of its keys on one line, and one line below the
+    /// rows. It keeps some distance from the network.
+    pub(crate) fn large(mut area: Rect, rows: usize) -> Self {
+        let is_wide = area.width() >= 560.0;
+        area.left += if is_wide { 22.0 } else { 0.0 };
+        area.top += 6.0;
+        let usual = Self::new(area, rows);
+        let font = if is_wide { 16.0 } else { usual.font };
+        let header = font * 1.6;
+        let free = (area.height() - header - font * 1.7).max(0.0);
+        let rows_height = free.min(LARGE_ROW_PITCH_MAX * count_as_f64(rows));
+        let state = (area.right - font * 5.2).max(usual.left);
+        Self {
+            top: area.top + header + (free - rows_height) / 2.0,
+            state,
+            slots: LARGE_CELLS,
+            slot: (state - usual.left) / f64::from(LARGE_CELLS),
+            font,
+            is_large: true,
+            rows_height,
+            ..usual
         }
     }
 
@@ -178,9 +207,10 @@ impl Grid {
         island: usize,
         islands: usize,
     ) -> (f64, f64) {
-        let gaps = ISLAND_GAP * count_as_f64(islands.saturating_sub(1));
+        let island_gap = if self.is_large { self.font } else { ISLAND_GAP };
+        let gaps = island_gap * count_as_f64(islands.saturating_sub(1));
         let pitch = (self.rows_height - gaps).max(0.0) / count_as_f64(self.rows.max(1) + extra_lines);
-        let edge = |line: usize| self.top + pitch * count_as_f64(line) + ISLAND_GAP * count_as_f64(island);
+        let edge = |line: usize| self.top + pitch * count_as_f64(line) + island_gap * count_as_f64(island);
         let gap = (pitch * 0.2 - 1.0).clamp(1.0, 9.0);
         (edge(lines.start) + gap / 2.0, edge(lines.end) - gap / 2.0)
     }

@@ -286,8 +286,11 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, g
 
 /// Draws the keys that fit, and dots if there are more.
 fn draw_state(backdrop: &Element, head: &RowHeader, grid: &Grid, band: Rect) {
-    let room = 1 + usize::from(band.height() >= TWO_KEYS_MIN_HEIGHT);
-    let (lines, has_more) = head.state.lines(room);
+    let room = 1 + usize::from(grid.is_large || band.height() >= TWO_KEYS_MIN_HEIGHT);
+    let (mut lines, has_more) = head.state.lines(room);
+    if grid.is_large && lines.len() > 1 {
+        lines = vec![lines.join(" ")];
+    }
     let shown = lines.len();
     let line_height = (grid.font * 1.25).min(band.height() / if shown == 2 { 2.0 } else { 1.0 });
     let first = band.centre().y - if shown == 2 { line_height / 2.0 } else { 0.0 };

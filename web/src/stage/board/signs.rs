@@ -10,7 +10,7 @@ use crate::stage::svg::{
     add, add_rect, add_text, push_number, set, set_flag, set_line, set_number, set_rect,
 };
 use crate::stage::texts;
-use crate::ui::geometry::{Point, Rect};
+use crate::ui::geometry::{Point, Rect, Size};
 use raft_lab::format::shortened;
 use web_sys::Element;
 
@@ -23,6 +23,8 @@ const READABLE_FONT_SIZE: f64 = 10.0;
 const TWO_LINES_MIN_HEIGHT: f64 = 19.0;
 /// The same for a replaced entry and its replacement. In less, the strike would make two lines unreadable.
 const STACKED_TWO_LINES_MIN_HEIGHT: f64 = 26.0;
+/// In a cell that is wider and higher than this, the texts grow with it.
+const LARGE_CELL_FROM: Size = Size::new(85.0, 42.0);
 /// The distance between the centres of two dots.
 pub(crate) const DOT_SPACING: f64 = 14.0;
 
@@ -89,6 +91,11 @@ fn term_line(cell: &Cell, room: f64) -> String {
     };
     let fits = |text: &String| count_as_f64(text.len()) * FONT_SIZE_MIN * CHAR_WIDTH <= room;
     longer.into_iter().find(fits).unwrap_or(number)
+}
+
+/// The factor by which the width of a cell lets its texts grow.
+fn width_scale(cell: Rect) -> f64 {
+    (cell.width() / LARGE_CELL_FROM.width).max(1.0)
 }
 
 /// A cell of the board. Its elements stay while its status changes, so that CSS can animate the commit.
@@ -172,7 +179,7 @@ impl CellSvg {
                     &cell.term.to_string(),
                 );
             }
-            _ if cell.shares_column && rect.height() < STACKED_TWO_LINES_MIN_HEIGHT => {
+            _ if cell.shares_column && rect.height() < STACKED_TWO_LINES_MIN_HEIGHT * width_scale(rect) => {
                 self.write_one_line(cell, rect);
             }
             _ if rect.height() >= TWO_LINES_MIN_HEIGHT => self.write_two_lines(cell, rect),
@@ -190,26 +197,30 @@ impl CellSvg {
 
     fn write_two_lines(&self, cell: &Cell, rect: Rect) {
         let (x, height) = (rect.centre().x, rect.height());
+        let scale = width_scale(rect).min(height / LARGE_CELL_FROM.height).max(1.0);
         if !cell.text.is_empty() {
             let at = Point::new(x, rect.top + height * 0.33);
-            let size = ((height * 0.5).min(14.5), rect.width() - 5.0);
+            let size = ((height * 0.5).min(14.5 * scale), rect.width() - 5.0);
             add_fitted_text(&self.group, "entry-text", at, size, &cell.text);
         }
         let at = Point::new(x, rect.bottom - height * 0.25);
         let room = rect.width() - 3.5;
-        let size = ((height * 0.38).clamp(FONT_SIZE_MIN, 11.5), room);
+        let size = ((height * 0.38).clamp(FONT_SIZE_MIN, 11.5 * scale.sqrt()), room);
         add_fitted_text(&self.group, "entry-term", at, size, &term_line(cell, room));
     }
 
     /// In a low row, the term is a subscript of the command.
     fn write_one_line(&self, cell: &Cell, rect: Rect) {
         let term = cell.term.to_string();
-        let size = rect.height().min(FONT_SIZE_MIN);
+        let scale = width_scale(rect)
+            .min(rect.height() / TWO_LINES_MIN_HEIGHT)
+            .max(1.0);
+        let size = rect.height().min(FONT_SIZE_MIN * scale);
         let mut at = Point::new(rect.centre().x, rect.bottom - size * 0.62);
         if !cell.text.is_empty() {
             let taken = count_as_f64(term.len()) * size * CHAR_WIDTH + 3.0;
             let middle = Point::new(at.x - taken / 2.0, rect.centre().y - 0.5);
-            let font = (rect.height() * 0.8).clamp(size, 12.0);
+            let font = (rect.height() * 0.8).clamp(size, 12.0 * scale);
             add_fitted_text(
                 &self.group,
                 "entry-text",

@@ -31,6 +31,8 @@ pub(super) struct Source<'a> {
     disks: bool,
     /// True in a lesson that has room for words in each entry, all of the same generous width.
     pub(super) spells_term: bool,
+    /// True if even routine writes and retries have their words.
+    pub(super) names_all: bool,
 }
 
 impl<'a> Source<'a> {
@@ -60,6 +62,7 @@ impl<'a> Source<'a> {
             is_correct: off_in(cluster.settings()).next().is_none() && cluster.edits().next().is_none(),
             disks,
             spells_term: false,
+            names_all: false,
         }
     }
 
@@ -71,6 +74,7 @@ impl<'a> Source<'a> {
     /// Only an entry that someone has written has words, or one that a lesson speaks of.
     fn words(&self, node: NodeId, entry: &EntryView) -> Option<String> {
         let has_words = match &entry.text {
+            _ if self.names_all => true,
             _ if entry::is_bookkeeping(entry) => self.spells_term || self.focus.names_bookkeeping,
             EntryText::Command(command) if self.cluster.is_routine_command(command) => false,
             _ => self.focus.sessions || !self.is_correct || !self.cluster.is_repeat(node, entry.id.index),
@@ -83,7 +87,7 @@ impl<'a> Source<'a> {
         let is_named = self.scene.repairs.iter().any(|repair| repair.named.0 == index);
         let has_words = match lost.is_no_op {
             true => self.spells_term || self.focus.names_bookkeeping,
-            false => is_named || !lost.is_routine,
+            false => self.names_all || is_named || !lost.is_routine,
         };
         (has_words && !lost.text.is_empty()).then(|| lost.text.clone())
     }

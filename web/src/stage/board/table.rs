@@ -110,6 +110,8 @@ pub(crate) struct Viewport<'a> {
     pub(crate) held: Option<&'a [Column]>,
     /// True if the pointer or the focus is on the board. Not even news moves the columns then.
     pub(crate) is_pointed_at: bool,
+    /// True if each entry gets a large cell with its words. So few cells need no sign to be compared.
+    pub(crate) has_large_cells: bool,
 }
 
 impl Table {
@@ -118,7 +120,8 @@ impl Table {
             .filter_map(|id| cluster.node(id))
             .collect();
         let recent = events::recent(cluster, scene);
-        let comparison = (focus.notes.is_empty() && !scene.hides_log_checks).then(|| {
+        let is_plain = viewport.has_large_cells;
+        let comparison = (focus.notes.is_empty() && !scene.hides_log_checks && !is_plain).then(|| {
             events::comparison(
                 cluster,
                 &nodes,
@@ -141,7 +144,8 @@ impl Table {
             .unwrap_or(0);
         let has_only_terms = cluster.given().is_some();
         let widths = viewport.widths;
-        source.spells_term = scene.is_lesson && !has_only_terms;
+        source.spells_term = scene.is_lesson && !has_only_terms || viewport.has_large_cells;
+        source.names_all = viewport.has_large_cells;
         let spelled = source
             .spells_term
             .then(|| Chooser::new(widths, longest, &|index| source.need(index, widths)).whole());
@@ -175,13 +179,14 @@ impl Table {
         let leader = leader.max_by_key(|node| (Some(node.id) == viewport.node, node.status.term));
         let is_free = *focus == Focus::default() && cluster.given().is_none();
         let progress = |node: &NodeView| {
-            let leader = leader?;
+            let leader = leader.filter(|_| !is_plain)?;
             let is_in_repair =
                 || can_be_repaired(cluster, node) && lag::first_conflict(cluster, node, leader).is_some();
             let is_catching_up = scene.about.is_catching_up && scene.about.followers.contains(&node.id);
             let peer = leader.status.progress.iter().find(|peer| peer.peer == node.id)?;
             let walks_back = || {
                 cluster.is_figure_2_only()
+                    && !scene.hides_log_checks
                     && *focus == Focus::default()
                     && takes_part(scene, node.id)
                     && can_be_repaired(cluster, node)
@@ -202,7 +207,7 @@ impl Table {
             head.progress = given
                 .map(|(_, matched)| (*matched, matched + 1))
                 .or_else(|| progress(node));
-            if shows_lag(cluster, scene, focus, node.id) {
+            if !is_plain && shows_lag(cluster, scene, focus, node.id) {
                 head.behind = best.and_then(|best| lag::entries_behind(cluster, node, best));
             }
             let mut cells = Vec::with_capacity(columns.len());

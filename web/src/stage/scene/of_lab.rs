@@ -1,7 +1,9 @@
 //! Builds the scenes for the runs of a lab.
 
 use crate::stage::scene::step::{is_of_second_client, view_of};
-use crate::stage::scene::{ClientMark, DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
+use crate::stage::scene::{
+    ClientMark, ClientState, DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction,
+};
 use raft_lab::Lab;
 use raft_lab::modes::drawing::{AbsenceReason, Messages};
 use raft_lab::modes::focus::Focus;
@@ -43,6 +45,13 @@ impl Scene {
         let drawing = lab.drawing();
         (scene.answers, scene.followed, scene.you) = (drawing.answers, drawing.followed, drawing.you);
         scene.is_lesson = lab.is_in_chapter();
+        scene.is_opening = lab.is_in_opening();
+        // The opening shows only what a client still waits for.
+        for client in std::iter::once(&mut scene.client).chain(&mut scene.second_client) {
+            client
+                .node
+                .take_if(|_| scene.is_opening && client.state != ClientState::Waiting);
+        }
         if let Messages::Only(shown) = drawing.messages {
             scene.fade = Micros::ZERO;
             scene.messages.retain(|message| Some(message.name) == shown);
