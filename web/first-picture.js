@@ -59,9 +59,9 @@
     const isCompact = width < 440 || height < 300;
     const [font, clientLeft, clientHeight] = isCompact ? [11.5, 10, 24] : [13.5, 20, 36];
     const line = font + 2;
-    // `Corner::new`: the client, its switch and its label.
+    // `Corner::new`: the client and its label.
     const body = rect(clientLeft, 2, font * 5.8, clientHeight);
-    const client = [body, rect(width < 380 && height < 240 ? width - 88 : body.right + 6, 2, width < 600 ? 82 : 132, clientHeight)];
+    const client = [body];
     if (isFull) client.push(rect(clientLeft, body.bottom + 2, font * 7, line));
     // `Plan::ring`
     const room = width - 17;

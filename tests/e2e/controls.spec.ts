@@ -1256,25 +1256,25 @@ const AREAS: Record<string, Checks> = {
 /** Checks that load the page themselves. */
 const OTHER_PAGES: Record<string, Checks> = {
   "first visit": {
-    "next-sentence previous-sentence try-stop try-cut try-split try-undo door": async ({ user, lab, page }) => {
+    "next-sentence previous-sentence try-stop try-repair try-split try-heal door": async ({ user, lab, page }) => {
       await page.goto("./");
       await expect(lab.nodes().first()).toBeVisible();
       await page.keyboard.press(" ");
-      const done = await page.locator(".opening-dots [data-done]").count();
       await user.press("next-sentence");
-      await shows(page, ".opening-dots [data-done]", done + 1);
+      await shows(page, "[data-at-start]", 0);
       await user.press("previous-sentence");
-      await shows(page, ".opening-dots [data-done]", done);
-      await lab.skipToInvitation();
-      for (const [name, fault, count] of [["stop", STOPPED, 1], ["cut", CUT, 1], ["split", CUT, 6]] as const) {
-        await shows(page, `[data-command="try-${name}"]:not([aria-disabled])`);
+      await shows(page, "[data-at-start]");
+      const stopped = `[data-node]${STOPPED}`;
+      for (const [name, fault, count] of [["stop", stopped, 1], ["split", CUT, 6], ["heal", CUT, 0]] as const) {
+        await lab.skipTo(page.locator(`[data-command="try-${name}"]`));
         await user.press(`try-${name}`);
-        await shows(page, fault === CUT ? CUT : `[data-node]${fault}`, count);
-        await user.press("try-undo");
-        await shows(page, `${CUT}, [data-node]${STOPPED}`, 0);
-        if (name === "stop") await keys(page, " ").then(() => lab.faster(4));
+        await shows(page, fault, count);
       }
-      await expect(page.locator("[data-ending]")).toBeVisible({ timeout: 60_000 });
+      for (const name of ["A", "B", "C"]) await lab.node(name).click();
+      await lab.skipTo(page.locator('[data-command="try-repair"]'));
+      await user.press("try-repair");
+      await shows(page, stopped, 0);
+      await lab.skipTo(page.locator("[data-ending]"));
       await user.press("door", '[data-door="lab"]');
       await shows(page, "[data-newcomer]", 0);
     },

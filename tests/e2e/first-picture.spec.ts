@@ -15,10 +15,10 @@ async function holdProgram(page: Page): Promise<() => void> {
   return release;
 }
 
-/** The centre and the height of the texts, of Next, and of each disc, timer and link. */
+/** The centre and the height of the texts, of the stages, of Next, and of each disc, timer and link. */
 const positions = (page: Page) =>
   page.evaluate(() =>
-    [".opening-title > *", ".caption > p", ".opening-dots", ".opening-steps .strong", "svg .disc", ".timer circle", "svg .line"].flatMap((selector) =>
+    [".opening-title > *", ".caption > p", ".opening-stages li", ".opening-controls .strong", "svg .disc", ".timer circle", "svg .line"].flatMap((selector) =>
       [...document.querySelectorAll(selector)].filter((one) => !one.closest(".board")).flatMap((element) => {
         const { x, y, width, height } = element.getBoundingClientRect();
         return [x + width / 2, y + height / 2, height];
@@ -26,7 +26,7 @@ const positions = (page: Page) =>
     ),
   );
 
-const texts = (page: Page) => page.locator(".opening-title, .opening-foot .caption, .opening-steps .strong").allInnerTexts();
+const texts = (page: Page) => page.locator(".opening-title, .opening-foot .caption, .opening-stages, .opening-controls .strong").allInnerTexts();
 
 /** What is left of each timer, in thousandths. */
 const timers = (page: Page) => page.locator(".timer circle").evaluateAll((all) => all.map((one) => Number.parseInt(one.getAttribute("stroke-dasharray")!)));
@@ -43,7 +43,7 @@ for (let number = 0; number < 40; number++) {
     const atStart = await timers(page);
     await page.evaluate((milliseconds) => advanceClock(milliseconds), random(600, 6_000));
     const [before, said, left] = [await positions(page), await texts(page), await timers(page)];
-    expect(before).toHaveLength(3 * 26);
+    expect(before).toHaveLength(3 * 30);
     expect(Math.min(...left), "the first timer runs down, and waits short of empty").toBeGreaterThan(0);
     expect(left[0]).toBeLessThan(atStart[0]);
     const drawn = page.evaluate(() => new Promise((done) => {

@@ -3,12 +3,13 @@ import { loadAfresh, daily, editStorage, expect, findings, long, test, type Lab 
 import { settle } from "./waits.ts";
 
 const BELOW_HEADER = ".main, .transport";
+const INVITATIONS = ["try-stop", "try-split", "try-heal"];
 
 const invitation = (lab: Lab) => lab.page.locator("[data-invitation]");
 const app = (lab: Lab) => lab.page.locator(".app");
 
 /** The boxes that must stay in place once the headline has gone. */
-const boundingBoxes = (lab: Lab) => Promise.all(["#stage", "[data-caption]"].map((one) => lab.page.locator(one).boundingBox()));
+const boundingBoxes = (lab: Lab) => Promise.all(["#stage", ".opening-foot"].map((one) => lab.page.locator(one).boundingBox()));
 
 /** Every visible button, field, slider and link, except those on the stage and the lines of the story. */
 const controls = (lab: Lab, within = "body") =>
@@ -28,23 +29,23 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
     await page.setViewportSize({ width, height });
     await page.goto("./");
     await expect(lab.nodes().first()).toBeVisible();
-    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Next", "Pause"]);
+    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Pause", "Next"]);
     const discs = await page.locator("[data-disc]").evaluateAll((all) => all.map((disc) => disc.getBoundingClientRect()).map(({ x, width }) => x + width / 2));
     expect(discs.reduce((sum, x) => sum + x) / 5, "the middle of the ring").toBeCloseTo(width / 2, 0);
     await expect(page.locator("[data-headline]")).toBeVisible();
     await expect(page.locator(".aside")).toHaveCount(0);
-    const [, caption] = await boundingBoxes(lab);
+    const [, foot] = await boundingBoxes(lab);
     await lab.skipToInvitation();
     const before = await boundingBoxes(lab);
     await page.screenshot({ path: `results/screens/first-${width}.png` });
-    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Back", "Stop A", "Play"]);
+    expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Play", "Back", "Stop A"]);
     await expect(page.locator(".main .strong")).toHaveText("Stop A");
-    expect(before[1]).toEqual(caption);
+    expect(before[1]).toEqual(foot);
     const [stage, invited] = [await page.locator("#stage").boundingBox(), await invitation(lab).boundingBox()];
     expect(invited!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
     await lab.command("try-stop").click();
     await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(1);
-    await expect(lab.timeline()).toBeVisible();
+    await expect(page.locator("[data-timeline], [data-clock], .keep-writing")).toHaveCount(0);
     expect(await boundingBoxes(lab)).toEqual(before);
     expect(await findings(lab)).toEqual([]);
   });
@@ -52,46 +53,49 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
 test("the page shows every fault to a visitor who only watches, and ends with a way on", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
-  await expect(page.locator('[data-command="speed"] :checked')).toHaveText("reading pace");
   await expect(lab.command("try-stop")).toHaveCount(0);
   await lab.faster(3);
   await expect(page.locator('[data-node][data-role="leader"][data-state="running"]')).toHaveCount(2, { timeout: 60_000 });
-  await expect(page.locator("[data-ending]")).toContainText("This page stopped the leader, cut a link and split the network.", { timeout: 60_000 });
+  await expect(page.locator("[data-ending]")).toContainText("This page stopped a leader, and cut one off.", { timeout: 60_000 });
+  await expect(page.locator(".board .entry-text")).toHaveText(Array(5).fill(["x=5", "y=2", "x=8"]).flat());
   expect(await findings(lab)).toEqual([]);
   await page.locator('[data-door="tour"]').click();
   await expect(page.locator(".course")).toHaveAttribute("data-tour", "repair");
 });
 
-test("the right arrow goes through the opening sentence by sentence", long, async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
-  await lab.pause();
-  await page.keyboard.press("Home");
-  const sentences = ["elect a leader", "asks the others", "vote for A", "is the leader", "heartbeats", "sends x=5", "copies x=5", "x=5 is committed"];
-  for (const [at, words] of sentences.entries()) {
-    await expect(page.locator(".caption-says")).toContainText(words);
-    await expect(page.getByRole("img", { name: `Step ${at + 1} of 8` })).toBeVisible();
-    await page.keyboard.press("ArrowRight");
-  }
-  await expect(invitation(lab)).toContainText("Stop the leader");
-});
+for (const [language, names] of [["en", "Elect Write Fail Split Heal"], ["de", "Wahl Schreiben Ausfall Trennung Heilung"]] as const)
+  test(`the right arrow goes through the five stages, and fills their bars: ${language}`, daily(language === "en"), async ({ lab, page }) => {
+    await page.goto(`./?lang=${language}`);
+    await expect(lab.nodes().first()).toBeVisible();
+    await lab.pause();
+    const stages = page.locator(".opening-stages").getByRole("listitem");
+    await expect(stages).toHaveText(names.split(" "));
+    const seen = new Set<string>();
+    for (let presses = 0; (await page.locator("[data-ending]").count()) === 0; presses++) {
+      expect(presses).toBeLessThan(40);
+      seen.add((await page.locator('[aria-current="step"]').textContent())!);
+      expect(await page.locator("[data-begun]").count()).toBe(seen.size);
+      await page.keyboard.press("ArrowRight");
+      await settle(page);
+    }
+    expect([...seen].join(" ")).toBe(names);
+  });
 
 // In Firefox, Playwright cannot send the second click of a double click.
-test("dots and Back go to other sentences, and one quick Next too many does nothing @chromium", async ({ lab, page }) => {
+test("Back goes to the sentence before, and one quick Next too many does nothing @chromium", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
-  await page.locator(".opening-dots i").nth(6).click();
-  await expect(page.locator(".caption-says")).toContainText("copies x=5");
+  await lab.skipToSentence("copies x=5");
   await lab.command("previous-sentence").click();
   await expect(page.locator(".caption-says")).toContainText("sends x=5");
   const next = (await lab.command("next-sentence").boundingBox())!;
   await lab.skipToInvitation();
-  const time = await page.locator("[data-clock]").first().textContent();
+  const before = await lab.moment();
   await page.mouse.move(next.x + next.width / 2, next.y + next.height / 2);
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
   await expect(lab.command("try-stop")).toBeEnabled();
-  await expect(page.locator("[data-clock]").first()).toHaveText(time!);
+  expect(await lab.moment()).toBe(before);
   await page.keyboard.press("ArrowRight");
   await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
 });
@@ -154,7 +158,7 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await lab.clickLink("A-C");
   await page.keyboard.press(" ");
   await lab.faster(4);
-  await expect(page.locator('[data-log="A"] .row-state')).toContainText(["n=", "x=5"], { timeout: 30_000 });
+  await expect(page.locator('[data-log="A"] .row-state', { hasText: "x=5" })).toBeVisible({ timeout: 30_000 });
   await lab.leaveOpening();
   await expect(page.locator("[data-submission]")).toHaveCount(0);
 });
@@ -181,9 +185,10 @@ test("Enter alone leads from the first sentence to the ending, with each invitat
   const pressed = [];
   while ((await page.locator("[data-ending]").count()) === 0) {
     expect(pressed.push(await page.locator(":focus").getAttribute("data-command"))).toBeLessThan(80);
+    if ((await invitation(lab).count()) > 0) await expect(page.locator(".opening-foot").getByRole("status")).toContainText((await invitation(lab).textContent())!);
     await page.keyboard.press("Enter");
     await settle(page);
   }
-  expect(pressed.filter((name) => name !== "next-sentence")).toEqual(["try-stop", "try-undo", "try-cut", "try-undo", "try-split", "try-undo"]);
+  expect(pressed.filter((name) => name !== "next-sentence")).toEqual(INVITATIONS);
   await expect(page.locator('[data-door="tour"]')).toBeFocused();
 });

@@ -218,6 +218,16 @@ export class Lab {
     return (await this.page.locator("[data-clock]").first().textContent()) ?? "";
   }
 
+  /** What changes while time passes: the clock. The opening has none, so there it is the timers. */
+  async moment(): Promise<string> {
+    await settle(this.page);
+    return this.page.evaluate(
+      () =>
+        document.querySelector("[data-clock]")?.textContent ??
+        [...document.querySelectorAll(".timer circle")].map((one) => one.getAttribute("stroke-dasharray")).join(),
+    );
+  }
+
   /** Whether the run is paused, or held by a dialog. Only the search's dialog lets it play. */
   async isPaused(): Promise<boolean> {
     await settle(this.page);
@@ -228,16 +238,16 @@ export class Lab {
   /** Expects that the page says it is paused, and that its clock stands still. */
   async expectPaused(message = "the run is paused"): Promise<void> {
     await expect.poll(() => this.isPaused(), message).toBe(true);
-    const before = await this.clock();
+    const before = await this.moment();
     // At the default speed, the clock's text changes every third frame.
     await letFramesPass(this.page, 10);
-    expect(await this.clock(), message).toBe(before);
+    expect(await this.moment(), message).toBe(before);
   }
 
   /** Expects that the page says it is playing, and that its clock moves. */
   async expectPlaying(message = "the run plays"): Promise<void> {
     await expect.poll(() => this.isPaused(), message).toBe(false);
-    await expect(this.page.locator("[data-clock]").first(), message).not.toHaveText(await this.clock());
+    await expect.poll(() => this.moment(), message).not.toBe(await this.moment());
   }
 
   /** Presses *Step* until `there` is on the page and `gone` is not. This is the same step on every machine. */
@@ -295,15 +305,27 @@ export class Lab {
     await expect(course).not.toHaveAttribute("data-stop", stop);
   }
 
-  /** Pauses the opening, and presses Next until the first invitation appears. */
-  async skipToInvitation(): Promise<void> {
+  /** The button of the opening that leads on: Next, an invitation, or at the end the way to the tour. */
+  strongButton(): Locator {
+    return this.page.locator("#app .opening-controls > .strong");
+  }
+
+  /** Pauses the opening, and presses its strong button until `there` is on the page. */
+  async skipTo(there: Locator): Promise<void> {
     await this.pause();
-    const done = this.page.locator(".opening-dots [data-done]");
-    for (let count = await done.count(); count > 0; count = await done.count()) {
-      await this.command("next-sentence").click();
-      await expect(done).not.toHaveCount(count);
+    for (let presses = 0; (await there.count()) === 0; presses++) {
+      expect(presses, `presses until ${there}`).toBeLessThan(40);
+      await this.strongButton().click();
+      await settle(this.page);
     }
-    await expect(this.page.locator("[data-invitation]")).toBeVisible();
+  }
+
+  async skipToInvitation(): Promise<void> {
+    await this.skipTo(this.page.locator("[data-invitation]"));
+  }
+
+  async skipToSentence(words: string): Promise<void> {
+    await this.skipTo(this.page.locator(".caption-says", { hasText: words }));
   }
 
   /** Leaves the opening for the lab: by the header, or on a phone by the menu. */

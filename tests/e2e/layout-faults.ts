@@ -155,7 +155,7 @@ export function lackOfRoom(): string[] {
   const { x, width, top, bottom } = pause.getBoundingClientRect();
   if (![top + 3, bottom - 3].every((y) => pause.contains(document.elementFromPoint(x + width / 2, y)))) faults.push("pause is out of sight");
 
-  for (const cover of document.querySelectorAll(".sheet, .aside, .keep-writing span, .caption p, .transport-buttons")) {
+  for (const cover of document.querySelectorAll(".sheet, .aside, .keep-writing span, .caption p, .transport-buttons, .play")) {
     const box = cover.getBoundingClientRect();
     const covered = discs.filter((disc) => disc.left < box.right && box.left < disc.right && disc.top < box.bottom && box.top < disc.bottom);
     if (covered.length > 0) faults.push(`${cover.closest("[class]")!.className} covers ${covered.length} nodes`);

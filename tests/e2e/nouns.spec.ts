@@ -4,12 +4,11 @@ import { expect, long, test } from "./lab.ts";
 test("a caption's node and command have the colours of their objects, mark them, and are copied as plain text", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
-  await page.locator(".opening-dots i").nth(6).click();
-  await lab.pause();
+  await lab.skipToSentence("copies x=5");
   const [says, node, command] = [".caption-says", ".caption-says .noun-node", ".caption-says .noun-command"].map((selector) => page.locator(selector));
   const style = (selector: string, name: string) => page.locator(selector).first().evaluate((one, name) => getComputedStyle(one).getPropertyValue(name), name);
   await expect(command).toHaveCSS("border-top-style", "dashed");
-  await expect(command).toHaveCSS("color", await style('[data-log="A"] [data-index="2"] text', "fill"));
+  await expect(command).toHaveCSS("color", await style('[data-log="A"] [data-index="1"] text', "fill"));
   await expect(node).toHaveCSS("background-color", await style('[data-log="A"] .row-disc', "fill"));
   await says.selectText();
   expect(await page.evaluate(() => getSelection()!.toString().trim())).toBe("A copies x=5 to the others.");
@@ -19,7 +18,7 @@ test("a caption's node and command have the colours of their objects, mark them,
   await node.hover();
   await expect.poll(pointed).toEqual(["A", "A"]);
   await command.hover();
-  await expect.poll(pointed).toEqual(["2"]);
+  await expect.poll(pointed).toEqual(["1"]);
   await page.mouse.move(0, 0);
   await expect.poll(pointed).toEqual([]);
 });

@@ -45,23 +45,23 @@ for (const [width, height] of [[390, 664], [1366, 650], [844, 390], [1920, 1080]
     await page.emulateMedia({ reducedMotion: "reduce" });
     await arrive(lab);
     const places = () =>
-      page.evaluate(() =>
-        ["previous-sentence", "next-sentence", "play"].map((name) => {
-          const box = document.querySelector(`[data-command="${name}"]`)?.getBoundingClientRect();
-          return box && [box.x, box.y, box.width, box.height].map(Math.round).join();
+      page.locator(".opening-controls > *").evaluateAll((controls) =>
+        controls.map((control) => {
+          const box = control.getBoundingClientRect();
+          return [box.x, box.y, box.width, box.height].map(Math.round).join();
         }),
       );
-    const [back, next, play] = await places();
+    const atStart = await places();
+    expect(atStart).toHaveLength(4);
     await lab.node("B").click();
     const said: string[] = [];
-    while (!said.at(-1)?.includes("Writes resumed")) {
+    while (!said.at(-1)?.includes("y=2 is committed")) {
       expect(said.push((await caption(lab).textContent())!)).toBeLessThan(40);
-      const isInvited = (await page.locator("[data-invitation]").count()) > 0;
-      expect(await places(), said.at(-1)).toEqual([back, isInvited ? undefined : next, play]);
+      expect(await places(), said.at(-1)).toEqual(atStart);
       await page.keyboard.press("ArrowRight");
       await settle(page);
     }
-    expect(said.join()).toMatch(/You stopped B.*A is the leader.*x=5 is committed.*You restarted B.*You stopped A.*x=5 is still there/);
+    expect(said.join()).toMatch(/You stopped B.*A is the leader.*x=5 is committed.*You stopped A.*x=5 is still there/);
     expect((await page.locator(".opening-head").boundingBox())!.height, "the headline has left its room to the stage").toBe(0);
     const discs = await page.locator("[data-disc]").evaluateAll((all) => all.map((disc) => disc.getBoundingClientRect().toJSON()));
     const extent = (axis: "x" | "y") => Math.max(...discs.map((disc) => disc[axis])) - Math.min(...discs.map((disc) => disc[axis]));
@@ -84,8 +84,55 @@ for (const [width, height] of [[1366, 650], [390, 664], [667, 375], [844, 390], 
       await page.mouse.click(at.x, at.y);
       await settle(page);
     }
-    expect(pressed.filter((name) => name !== "next-sentence")).toEqual(["try-stop", "try-undo", "try-cut", "try-undo", "try-split", "try-undo"]);
+    expect(pressed.filter((name) => name !== "next-sentence")).toEqual(["try-stop", "try-split", "try-heal"]);
   });
+
+for (const [width, height] of [[1366, 650], [390, 664]] as const)
+  test(`two leaders stand on neutral sides, beside 15 large cells and one row of controls: ${width}x${height}`, async ({ lab, page }) => {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await arrive(lab);
+    await lab.skipTo(lab.command("try-heal"));
+    expect(await lab.inRole("leader")).toHaveLength(2);
+    const boxes = (selector: string) => page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
+    const cells = await boxes(".board .entry-body");
+    expect(cells).toHaveLength(15);
+    expect(Math.min(...cells.map((cell) => cell.width))).toBeGreaterThan(width > 1000 ? 100 : 60);
+    await expect(page.locator('.board [data-index="3"][data-status="uncommitted"] .entry-text')).toHaveText(["x=3", "x=3"]);
+    await expect(page.locator('.board [data-index="3"]', { hasText: "x=8" })).toHaveCount(3);
+
+    await expect(page.locator(".island-title[data-recedes]")).toHaveText("2 of 5: cannot commit");
+    await expect(page.locator(".island[data-recedes]")).toHaveCSS("fill", "none");
+    const channels = await page.locator(".island:not([data-recedes])").evaluate((island) => {
+      const brush = new OffscreenCanvas(1, 1).getContext("2d")!;
+      brush.fillStyle = getComputedStyle(island).fill;
+      brush.fillRect(0, 0, 1, 1);
+      return [...brush.getImageData(0, 0, 1, 1).data.slice(0, 3)];
+    });
+    expect(Math.max(...channels) - Math.min(...channels), "the majority's side is grey").toBeLessThan(5);
+
+    const controls = await boxes(".opening-controls > *");
+    expect(Math.max(...controls.map((box) => box.top)), "the controls are side by side").toBeLessThan(Math.min(...controls.map((box) => box.bottom)));
+    expect(await page.evaluate(() => document.body.scrollHeight), "the page does not scroll").toBe(height);
+  });
+
+test("a cut link starts the client, whose writes turn the large cells into tiles once", async ({ lab, page }) => {
+  await arrive(lab);
+  await lab.skipToInvitation();
+  await lab.clickLink("A-C");
+  await lab.command("play").click();
+  await expect(lab.command("keep-writing")).toBeChecked();
+  await lab.faster(2);
+  const looks: string[] = [];
+  const look = async () => {
+    const term = (await page.locator('[data-log="B"] .entry-term').first().textContent())!;
+    const look = term.startsWith("term") ? "large" : "tiles";
+    if (looks.at(-1) !== look) looks.push(look);
+    return page.locator("[data-ending]").count();
+  };
+  await expect.poll(look, { timeout: 120_000 }).toBe(1);
+  expect(looks).toEqual(["large", "tiles"]);
+});
 
 // In Firefox, Playwright cannot send the second click of a double click.
 test("a double click on an invitation does not press Next, which takes its place @chromium", async ({ lab, page }) => {
@@ -94,10 +141,10 @@ test("a double click on an invitation does not press Next, which takes its place
   await lab.skipToInvitation();
   await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
   await expect(lab.command("next-sentence")).toBeVisible();
-  const before = [await lab.clock(), await caption(lab).textContent()];
+  const before = [await lab.moment(), await caption(lab).textContent()];
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
-  expect([await lab.clock(), await caption(lab).textContent()]).toEqual(before);
+  expect([await lab.moment(), await caption(lab).textContent()]).toEqual(before);
 });
 
 for (const reducedMotion of ["no-preference", "reduce"] as const)

@@ -11,7 +11,7 @@ const CASES = [
 ];
 /** The milliseconds that a glance at a sentence takes. */
 const GLANCE = 1_600;
-const INVITED = ".invitations > .strong";
+const INVITED = "[data-invitation]";
 
 /** Plays until the caption changes or a button waits for the visitor. */
 async function playSentence(invited: string) {
@@ -31,18 +31,12 @@ function contradictions(): string[] {
   const faults: string[] = [];
   const caption = document.querySelector("[data-caption]")!.textContent!;
   const cells = [...document.querySelectorAll<SVGElement>(".board .entry")].map((cell) => ({
-    // A tile has its command only in its description.
-    text: cell.querySelector(".entry-text")?.textContent ?? /set (n) (\d+)/.exec(cell.dataset.tip ?? "")?.slice(1).join("=") ?? "",
+    text: cell.querySelector(".entry-text")?.textContent ?? "",
     status: cell.dataset.status,
-    isReadable: !cell.hasAttribute("data-tile") || document.querySelector(`[data-named="${cell.dataset.index}"]`) !== null,
   }));
-  const write = /[nx]=\d+/.exec(caption)?.[0];
-  for (const [words, status] of [[/stays dashed|bleibt sein/, "uncommitted"], [/never committed|nie committet/, "lost"]] as const)
-    if (words.test(caption) && !cells.some((cell) => cell.text === write && cell.status === status && cell.isReadable)) faults.push(`${write} is not in sight`);
-  const client = document.querySelector(".client-command")!;
-  const label = client.getClientRects().length > 0 ? /^n=(\d+)/.exec(client.textContent!) : null;
-  const latest = Math.max(0, ...cells.map(({ text }) => Number(/^n=(\d+)/.exec(text)?.[1] ?? 0)));
-  if (latest > 0 && !/x=[638]/.test(caption + cells.map(({ text }) => text)) && Number(label?.[1] ?? 0) < latest) faults.push(`the client is not at n=${latest}`);
+  for (const [words, status] of [[/x=3 (stays dashed|bleibt gestrichelt)/, "uncommitted"], [/never committed|nie committet/, "lost"]] as const)
+    if (words.test(caption) && !cells.some((cell) => cell.text === "x=3" && cell.status === status)) faults.push("x=3 is not in sight");
+  if (cells.some((cell) => cell.text === "")) faults.push("a cell has no words");
   const lines = [...document.querySelectorAll<SVGPolylineElement>(".client-line")];
   const wall = document.querySelector(".network .wall-line")?.getBoundingClientRect();
   for (const { left, right } of lines.filter((line) => line.points.length > 0).map((line) => line.getBoundingClientRect()))
@@ -88,8 +82,8 @@ for (const [number, { width, height, language }] of CASES.entries())
       await page.screenshot({ path: `results/screens/story-${width}-${String(said.length).padStart(2, "0")}.png` });
     }
     expect([...found]).toEqual([]);
-    expect(pressed).toEqual(["stop", "cut", "split"].flatMap((name) => [`try-${name}`, "try-undo"]));
-    if (language === "en") expect(said.join()).toMatch(/is refused.*has caught up.*second client sends x=3.*x=8 is committed.*two leaders.*nobody was promised.*You stopped the leader/);
+    expect(pressed).toEqual(["try-stop", "try-split", "try-heal"]);
+    if (language === "en") expect(said.join()).toMatch(/You stopped A.*y=2 is committed.*second client sends x=3.*two leaders.*x=8 is committed.*nobody was promised.*You stopped a leader/);
   });
 
 test("a leader that will not go is told, and one button cures it", long, async ({ lab, page }) => {

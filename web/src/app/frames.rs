@@ -127,7 +127,7 @@ impl App {
         if !self.visit.layout.is_printing {
             scene.emphasise(&self.shown.caption, &self.visit.lab);
         }
-        if self.shown.invitations.ending.is_some() {
+        if self.shown.opening.has_ended {
             scene.calm_down();
         }
         // The card of a selected message would not follow it.

@@ -9,6 +9,7 @@ use crate::stage::layout::{Areas, Frame, Insets};
 use crate::ui::geometry::{Size, decimal};
 use raft_lab::command::Command;
 use raft_lab::modes::presentation::Section;
+use raft_sim::Observed;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
@@ -67,9 +68,16 @@ impl App {
             && !self.is_newcomer()
     }
 
-    /// Returns `true` if the switch "keep writing" is next to the client.
+    /// Returns `true` if the switch "keep writing" is next to the client. The opening has it once a cut link has started
+    /// the writes.
     pub(super) fn has_writing_switch(&self) -> bool {
-        self.is_interactive() && !self.visit.lab.is_in_lesson() && !self.is_live()
+        let cluster = self.visit.lab.cluster();
+        let has_begun =
+            || cluster.is_writing() || cluster.submissions().any(|one| cluster.is_routine(one.id));
+        self.is_interactive()
+            && !self.visit.lab.is_in_lesson()
+            && !self.is_live()
+            && (!self.is_newcomer() || has_begun())
     }
 
     /// On a low phone, a chapter's logs need the row of the legend's button. The narrowest header has no room for it.

@@ -12,12 +12,12 @@ use crate::features::layout::Panel;
 use crate::features::lessons::LessonPanel;
 use crate::features::live::view::LiveView;
 use crate::features::metrics::content::{MetricsView, metrics_of};
-use crate::features::opening::Invitations;
 use crate::features::spacetime::view::PickedView;
 use crate::features::story::narration::announce_step;
 use crate::features::table::content::{Row, table};
 use crate::features::timeline::content::{TimelineView, timeline_of};
 use raft_lab::command::Facts;
+use raft_lab::modes::opening::progress::Progress;
 use raft_lab::narration::notices::Notice;
 use raft_lab::playback::clock::Speed;
 use raft_lab::story::caption::Caption;
@@ -43,9 +43,7 @@ pub(crate) struct ViewState {
     pub(crate) lanes: Rc<LanesView>,
     pub(crate) facts: Facts,
     pub(crate) notice: Option<Notice>,
-    pub(crate) invitations: Invitations,
-    /// `true` if a sentence of the opening waits for its reader.
-    is_waiting: bool,
+    pub(crate) opening: Progress,
     /// Length of the clip that is being recorded, in seconds.
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
@@ -121,8 +119,8 @@ impl App {
         if let Some(sentence) = of_panel.or_else(|| lab.announcement()).or(of_story.flatten()) {
             shown.narration = sentence;
         }
-        if let Some(ending) = &shown.invitations.ending {
-            shown.narration = format!("{} {}", ending.did, ending.cost);
+        if shown.opening.has_ended {
+            shown.narration = format!("{} {}", shown.caption.says, shown.caption.why);
         }
     }
 
@@ -177,8 +175,7 @@ impl App {
                 ..self.visit.lab.facts()
             },
             notice: self.visit.lab.notice().cloned(),
-            invitations: self.visit.lab.invitations(),
-            is_waiting: self.visit.lab.playback().waits_for_reader() && !self.visit.lab.playing(),
+            opening: self.visit.lab.opening_progress(),
             clip: self
                 .sharing
                 .export

@@ -196,7 +196,10 @@ impl App {
             }
             Request::RunChanged => runs.changed(lab),
             Request::ShowAll => lab.end_opening(),
-            Request::Sentence(number) => lab.go_to_sentence(number),
+            Request::AcceptInvitation => {
+                lab.accept_invitation();
+                return Request::RunChanged.into();
+            }
             Request::Play(play) => lab.play(play),
             Request::SeekEvent(event) => {
                 lab.seek_event(event);

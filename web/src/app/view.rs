@@ -64,7 +64,7 @@ impl App {
             && !self.visit.layout.compact
             && self.visit.layout.tab == Panel::Spacetime;
         let flag = |on: bool| if on { "true" } else { "false" };
-        let is_before_fault = page.newcomer && self.shown.invitations.is_before_fault;
+        let is_before_fault = page.newcomer && self.shown.opening.is_before_fault;
         let oncommand = page.on(Request::Command);
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
@@ -78,7 +78,7 @@ impl App {
                  data-size={self.visit.lab.cluster().nodes().to_string()} data-has={self.contents()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
-                 data-newcomer={self.is_newcomer().then_some("true")} data-before-fault={is_before_fault.then_some("")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
+                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
                 if !self.visit.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
@@ -88,11 +88,11 @@ impl App {
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
                 <main class="main">
-                    if page.newcomer { { opening::head(page, &self.shown.invitations, self.notice_view(ctx)) } }
+                    if page.newcomer { { opening::head(page, &self.shown.opening, self.notice_view(ctx)) } }
                     if self.is_editing() && !self.has_panel() { { logs::editor(page.lab, &link.callback(Msg::Given)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
-                        { opening::footer(page, &self.shown.caption, &self.shown.invitations) }
+                        { opening::footer(page, &self.shown.caption, &self.shown.opening) }
                     } else if self.visit.layout.slides {
                         { self.presented_step(ctx) }
                     } else if self.visit.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
@@ -107,7 +107,7 @@ impl App {
                         }
                     </div>
                 }
-                if !self.visit.lab.is_in_chapter() && !self.visit.layout.slides && !self.is_editing() { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
+                if self.has_transport() { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
                            facts={self.shown.facts} {oncommand} onseek={time.reform(timeline::Msg::Seek)}
                            onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
                            onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}
@@ -120,6 +120,14 @@ impl App {
                 <p class="unseen" translate="no" aria-live="polite" data-spoken="">{ &self.shown.narration }</p>
             </div>
         }
+    }
+
+    /// Returns `true` if the page has the bar with the timeline. Chapters and the opening have controls of their own.
+    fn has_transport(&self) -> bool {
+        !self.visit.lab.is_in_chapter()
+            && !self.visit.layout.slides
+            && !self.is_editing()
+            && !self.is_newcomer()
     }
 
     /// Returns `true` if the page shows a row of buttons below the stage. Only the phone layout has one. In the lab it has

@@ -29,8 +29,8 @@ pub enum Request {
     RunChanged,
     /// Show the controls that are hidden from first-time visitors.
     ShowAll,
-    /// Go to this sentence of the opening, counted from 1.
-    Sentence(usize),
+    /// Do what the opening invites to.
+    AcceptInvitation,
     Play(bool),
     /// Go to the moment just after this event.
     SeekEvent(EventId),

@@ -20,7 +20,7 @@ pub fn take_over(lab: &mut Lab) -> Reply {
     };
     let number = |name| picture.get_attribute(name)?.parse::<u64>().ok();
     let time = number("data-now").zip(number("data-elapsed"));
-    let Some((now, elapsed_millis)) = time.filter(|_| lab.invitations().sentence == Some(1)) else {
+    let Some((now, elapsed_millis)) = time.filter(|_| lab.opening_progress().is_at_start) else {
         return Reply::NOTHING;
     };
     lab.continue_reading(Instant(now), elapsed_millis.saturating_mul(1_000));

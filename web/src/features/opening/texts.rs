@@ -1,11 +1,7 @@
 //! Texts of the opening.
 
 use crate::i18n::Text;
-use raft_lab::modes::faults::Undo;
-use raft_lab::modes::opening::invitations::Invitation;
-use raft_lab::modes::opening::script::Step;
 use raft_lab::say;
-use raft_sim::{Action, letter};
 
 pub const HEADLINE: Text = Text::new(
     "Five computers agree on one\u{a0}log, even when some of them fail.",
@@ -27,7 +23,7 @@ pub const TO_TOUR: [Text; 2] = [
     Text::new("Why is it safe?", "Warum ist das sicher?"),
     Text::new(
         "The tour goes on: repairing a log.",
-        "Die Tour zeigt die Reparatur eines Logs.",
+        "Die Tour repariert ein Log.",
     ),
 ];
 pub const TO_CARDS: [Text; 2] = [
@@ -47,34 +43,12 @@ pub const TO_LAB: [Text; 2] = [
 pub const TO_OPENING: Text = Text::new("Show the opening", "Zeigt die Einführung");
 pub const BACK: Text = Text::new("Back", "Zurück");
 pub const NEXT: Text = Text::new("Next", "Weiter");
+pub const STAGES: Text = Text::new("Stages of the opening", "Abschnitte der Einführung");
 
-pub fn progress(number: usize) -> String {
-    let count = Step::NUMBERED;
-    say!("Step {number} of {count}", "Schritt {number} von {count}")
-}
-
-/// Returns the label of an invitation's button. `action` is `None` while the button is disabled.
-pub fn button(invitation: Invitation, action: Option<&Action>) -> String {
-    match (invitation, action) {
-        (Invitation::StopLeader, Some(Action::Stop { node })) => {
-            let node = letter(*node);
-            say!("Stop {node}", "{node} stoppen")
-        }
-        (_, Some(Action::CutBoth { a, b })) => raft_lab::story::caption::texts::cut(*a, *b),
-        (Invitation::StopLeader, _) => say!("Stop", "Stoppen"),
-        (Invitation::CutLink, _) => say!("Cut", "Trennen"),
-        (Invitation::SplitNetwork, _) => say!("Split", "Netz trennen"),
-    }
-}
-
-pub fn undo(undo: &Undo) -> String {
-    match (undo.heals, &undo.restarts[..]) {
-        (true, []) => say!("Heal all", "Alle verbinden"),
-        (true, _) => say!("Repair all", "Alles beheben"),
-        (false, [node]) => {
-            let node = letter(*node);
-            say!("Restart {node}", "{node} starten")
-        }
-        (false, _) => say!("Restart all", "Alle starten"),
-    }
+/// Tells a screen reader of an invitation.
+pub fn can_press(button: &str) -> String {
+    say!(
+        "You can now press “{button}”.",
+        "Du kannst jetzt „{button}“ drücken."
+    )
 }

@@ -6,41 +6,35 @@ use crate::features::opening::texts;
 use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::Request;
+use crate::features::timeline::transport::play_button;
 use crate::i18n::Text;
 use crate::stage::nouns;
 use crate::ui::widgets::{filtered, focus};
 use raft_lab::command::Command;
-use raft_lab::modes::faults::Undo;
-use raft_lab::modes::opening::ending::Ending;
-use raft_lab::modes::opening::invitations::{Invitation, Invitations};
-use raft_lab::modes::opening::script::Step;
+use raft_lab::modes::opening::progress::{Invitation, Progress, Stage};
 use raft_lab::modes::place::{self, Place};
 use raft_lab::modes::presentation::Section;
 use raft_lab::story::caption::Caption;
 use raft_lessons::Sign;
-use raft_sim::Action;
+use raft_sim::Observed;
 use std::cell::Cell;
 use yew::prelude::*;
 
-/// The sentence that first names the client.
-const CLIENT_SENTENCE: usize = 6;
 /// The chapter of the tour that goes on where the opening ends.
 const NEXT_CHAPTER: &str = "repair";
 
 /// Renders the headline, which gives its room to the log board. A notice takes its place.
-pub fn head(page: &Page, invitations: &Invitations, notices: Html) -> Html {
+pub fn head(page: &Page, progress: &Progress, notices: Html) -> Html {
     let gestures = if page.layout.compact {
         texts::TAP
     } else {
         texts::CLICK
     };
     let has_headline = page.lab.focus().hidden.contains(&Sign::Logs);
-    let is_before_client = has_headline
-        || invitations
-            .sentence
-            .is_some_and(|number| number < CLIENT_SENTENCE);
+    let is_before_client = page.lab.cluster().submissions().next().is_none();
     html! {
-        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")} data-gone={(!has_headline).then_some("")} data-numbered={invitations.sentence.map(|_| "")} data-before-client={is_before_client.then_some("")}>
+        <div class="opening-head" data-has-notice={page.lab.notice().map(|_| "")} data-gone={(!has_headline).then_some("")}
+             data-board-appears={(progress.stage == Stage::Write).then_some("")} data-before-client={is_before_client.then_some("")}>
             <div class={classes!("opening-title", (!has_headline).then_some("unseen"))}>
                 <h2 data-headline="">{ texts::HEADLINE.now() }</h2>
                 <p><span>{ texts::THIS_IS_RAFT.now() }</span>{ " " }<span>{ gestures.now() }</span></p>
@@ -50,50 +44,87 @@ pub fn head(page: &Page, invitations: &Invitations, notices: Html) -> Html {
     }
 }
 
-/// Renders the caption with its buttons, or the ending. One button at a time is strong.
-pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations) -> Html {
-    if let Some(ending) = &invitations.ending {
-        return ending_view(page, ending);
-    }
-    let (is_invited, asks_undo) = (invitations.is_asking(), invitations.asked_undo().is_some());
-    let is_waiting = page.lab.playback().waits_for_reader() && !page.lab.playing();
-    let is_repeated =
-        |actions: &Vec<Action>| (invitations.button.as_ref()).is_some_and(|(_, same)| same == actions);
+/// Renders the caption, and below it the row of controls. At the end, two ways on take the place of the stages.
+pub fn footer(page: &Page, caption: &Caption, progress: &Progress) -> Html {
+    let invitation = progress.invitation.as_ref();
     html! {
-        <div class="opening-foot" onkeydown={|event| ignore_repeats(&event)}>
+        <div class="opening-foot" data-at-start={progress.is_at_start.then_some("")} data-ending={progress.has_ended.then_some("")}
+             onkeydown={|event| ignore_repeats(&event)}>
             <div class="caption" data-caption="">
                 <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
-                <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref().filter(|remedy| !is_repeated(&remedy.actions))) }</p>
+                <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref()) }</p>
             </div>
-            <div class="opening-steps" data-numbered={invitations.sentence.map(|number| number.to_string())}>
+            <div class="opening-controls">
+                { play_button(page.facts, &page.on(Request::Command)) }
+                if progress.has_ended {
+                    <div class="opening-exits">
+                        { door(page, "gallery", texts::TO_CARDS, || Request::go_to(Section::Gallery)) }
+                        { door(page, "lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
+                    </div>
+                } else {
+                    { stages(progress) }
+                }
                 <button type="button" class="button quiet-button" data-command="previous-sentence"
                         onclick={page.on(|_: MouseEvent| Request::Command(Command::StepBack))}>{ texts::BACK.now() }</button>
-                if let Some(number) = invitations.sentence {
-                    { dots(page, number) }
-                } else {
-                    <p role="status">if let Some(says) = &invitations.says { <span data-invitation="">{ says }</span> }</p>
-                    <div class="invitations">
-                        { for invitations.button.iter().map(|(invitation, actions)| button(page, *invitation, actions, is_invited && !asks_undo)) }
-                        { for invitations.undo.iter().map(|undo| undo_button(page, undo, asks_undo)) }
-                    </div>
-                }
-                if !is_invited {
-                    <button type="button" class={classes!("button", (is_waiting || invitations.sentence.is_some()).then_some("strong"))} data-command="next-sentence"
-                            onclick={on_next(page)}>{ texts::NEXT.now() }</button>
-                }
+                { strong_button(page, progress) }
             </div>
+            <p class="unseen" role="status">{ invitation.map(|invitation| texts::can_press(&invitation.label())) }</p>
         </div>
     }
 }
 
-/// Moves the keyboard's focus from a button that is gone or spent to the one that leads on. Must be called after each
-/// rendering.
+/// Renders a bar for each stage. It is filled once the stage has begun.
+fn stages(progress: &Progress) -> Html {
+    let item = |stage: Stage| {
+        html! {
+            <li data-begun={progress.begun.contains(&stage).then_some("")} aria-current={(stage == progress.stage).then_some("step")}>
+                <span>{ stage.name().now() }</span>
+            </li>
+        }
+    };
+    html! { <ol class="opening-stages" aria-label={texts::STAGES.now()}>{ for Stage::ALL.map(item) }</ol> }
+}
+
+/// Renders the button that leads on: *Next*, the invitation, or the way to the tour.
+fn strong_button(page: &Page, progress: &Progress) -> Html {
+    if progress.has_ended {
+        return door(page, "tour", texts::TO_TOUR, || {
+            Request::go_to(Place::Chapter(place::Step {
+                lesson: NEXT_CHAPTER.to_owned(),
+                stop: None,
+            }))
+        });
+    }
+    let Some(invitation) = &progress.invitation else {
+        return html! {
+            <button type="button" class="button strong" data-command="next-sentence" onclick={on_next(page)}>{ texts::NEXT.now() }</button>
+        };
+    };
+    let name = match invitation {
+        Invitation::StopLeader(_) => "try-stop",
+        Invitation::SplitNetwork => "try-split",
+        Invitation::Heal => "try-heal",
+        Invitation::Repair(_) => "try-repair",
+    };
+    html! {
+        <button type="button" class="button strong" data-command={name} data-invitation=""
+                onclick={on_first_click(page, || Request::AcceptInvitation)}>{ invitation.label() }</button>
+    }
+}
+
+fn door(page: &Page, name: &'static str, [label, help]: [Text; 2], request: fn() -> Request) -> Html {
+    html! {
+        <button type="button" class={classes!("button", (name == "tour").then_some("strong"))} data-door={name} onclick={on_first_click(page, request)}>
+            <b>{ label.now() }</b>{ " " }<span>{ help.now() }</span>
+        </button>
+    }
+}
+
+/// Moves the keyboard's focus from a button that is gone to the one that leads on. Must be called after each rendering.
 pub fn pass_focus() {
-    let is_left = element(
-        ":is(.opening-foot, .opening-foot :is(div, [aria-disabled], [data-numbered='1'] > .quiet-button)):focus",
-    );
+    let is_left = element(":is(.opening-foot, .opening-foot div, [data-at-start] .quiet-button):focus");
     is_left
-        .and_then(|_| element(".opening-foot :is(.strong, [data-command='next-sentence'])"))
+        .and_then(|_| element(".opening-controls > .strong"))
         .inspect(focus);
 }
 
@@ -128,65 +159,4 @@ fn on_next(page: &Page) -> Callback<MouseEvent> {
         }
         (!BEGAN_ELSEWHERE.get()).then_some(Request::Command(Command::Step))
     })
-}
-
-fn ending_view(page: &Page, ending: &Ending) -> Html {
-    let door = |name: &'static str, [label, help]: [Text; 2], request: fn() -> Request| {
-        html! {
-            <button type="button" class={classes!("button", (name == "tour").then_some("strong"))} data-door={name} onclick={on_first_click(page, request)}>
-                <b>{ label.now() }</b>{ " " }<span>{ help.now() }</span>
-            </button>
-        }
-    };
-    let tour = || {
-        Request::go_to(Place::Chapter(place::Step {
-            lesson: NEXT_CHAPTER.to_owned(),
-            stop: None,
-        }))
-    };
-    html! {
-        <div class="opening-foot" data-ending="" onkeydown={|event| ignore_repeats(&event)}>
-            <div class="caption" data-caption="">
-                <p class="caption-says">{ &ending.did }</p>
-                <p class="caption-why">{ &ending.cost }</p>
-            </div>
-            <div class="opening-exits">
-                { door("tour", texts::TO_TOUR, tour) }
-                { door("gallery", texts::TO_CARDS, || Request::go_to(Section::Gallery)) }
-                { door("lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
-            </div>
-        </div>
-    }
-}
-
-/// Renders a dot for each numbered sentence. For the keyboard, Back and Next do what a click on one does.
-fn dots(page: &Page, number: usize) -> Html {
-    let dots = (1..=Step::NUMBERED).map(|dot| {
-        let onclick = page.on(move |_: MouseEvent| Request::Sentence(dot));
-        html! { <i data-done={(dot <= number).then_some("")} {onclick}></i> }
-    });
-    html! { <span class="opening-dots" role="img" aria-label={texts::progress(number)}>{ for dots }</span> }
-}
-
-fn button(page: &Page, invitation: Invitation, actions: &[Action], is_asked: bool) -> Html {
-    let name = match invitation {
-        Invitation::StopLeader => "try-stop",
-        Invitation::CutLink => "try-cut",
-        Invitation::SplitNetwork => "try-split",
-    };
-    let (label, actions) = (texts::button(invitation, actions.first()), actions.to_vec());
-    let disabled = actions.is_empty().then_some("true");
-    let onclick = disabled.is_none().then(|| {
-        on_first_click(page, move || match invitation {
-            Invitation::SplitNetwork => Request::Command(Command::SplitNetwork),
-            _ => Request::Act(actions.clone()),
-        })
-    });
-    html! { <button type="button" class={classes!("button", (is_asked && disabled.is_none()).then_some("strong"))} data-command={name} aria-disabled={disabled} {onclick}>{ label }</button> }
-}
-
-fn undo_button(page: &Page, undo: &Undo, is_asked: bool) -> Html {
-    let actions = undo.actions();
-    let onclick = on_first_click(page, move || Request::Act(actions.clone()));
-    html! { <button type="button" class={classes!("button", is_asked.then_some("strong"))} data-command="try-undo" {onclick}>{ texts::undo(undo) }</button> }
 }

@@ -10,7 +10,7 @@ use crate::ui::geometry::{Line, Point};
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
-use raft_lab::modes::opening::invitations::next_write;
+use raft_lab::modes::opening::next_write;
 use raft_lab::modes::proof::Proof;
 use raft_lab::narration::notices::Offer;
 use raft_lab::{Lab, Selection};
