@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { chromium } from "@playwright/test";
 
 const { RAFTARIUM_URL: url, RAFTARIUM_ANIMATION: file, RAFTARIUM_BROWSER: executablePath } = process.env;
-const FRAME_MS = 120;
+const FRAME_MS = 160;
 /** The film runs faster than the page, so that it is short. */
-const SPEED = 1.65;
+const SPEED = 2.75;
 
 const frames = await mkdtemp(join(tmpdir(), "raftarium-frames-"));
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu", "--force-color-profile=srgb", "--disable-lcd-text"] });
@@ -35,39 +35,14 @@ async function filmUntil(locator) {
   }
 }
 
-// A screenshot has no mouse pointer, so this draws one.
-const pointer = await page.evaluateHandle(() => {
-  const arrow = document.body.appendChild(document.createElement("div"));
-  arrow.style.cssText = `position: fixed; left: 0; top: 0; z-index: 9999; width: 20px; height: 28px; pointer-events: none;
-    background: #d6336c; clip-path: polygon(0 0, 100% 62%, 48% 64%, 18% 100%); translate: -50px 0`;
-  return arrow;
-});
-let mouse = { x: 640, y: 480 };
-
-async function click(target) {
-  const from = mouse;
-  for (const part of [0.2, 0.5, 0.8, 0.95, 1, 1, 1]) {
-    mouse = { x: from.x + (target.x - from.x) * part, y: from.y + (target.y - from.y) * part };
-    await pointer.evaluate((arrow, { x, y }) => (arrow.style.translate = `${x}px ${y}px`), mouse);
-    await film(FRAME_MS);
-  }
-  await page.mouse.click(target.x, target.y);
-}
-
-async function centre(locator) {
-  const { x, y, width, height } = await locator.first().boundingBox();
-  return { x: x + width / 2, y: y + height / 2 };
-}
-
-// The first visit: an election, a write, and the first invitation.
-await filmUntil(page.locator("[data-invitation]"));
-await film(600);
-await click(await centre(page.locator('[data-node][data-role="leader"] [data-disc]')));
-await filmUntil(page.locator("[data-caption]").getByText("Writes resumed"));
-await film(2000);
+// The whole opening, as someone sees it who only watches.
+await filmUntil(page.locator("[data-ending]"));
+await film(2_000);
 await browser.close();
 
-const filter = "split[a][b];[a]palettegen=max_colors=28:stats_mode=full[p];[b][p]paletteuse=dither=none:diff_mode=rectangle";
+// The line that strikes an entry has too few pixels to get a colour of its own, so the palette also sees a red box.
+const red = "drawbox=w=60:h=60:color=0xb3261e:thickness=fill:replace=1";
+const filter = `split[a][b];[a]${red},palettegen=max_colors=28:stats_mode=full[p];[b][p]paletteuse=dither=none:diff_mode=rectangle`;
 const input = ["-framerate", String(1000 / FRAME_MS), "-i", join(frames, "%d.png")];
 execFileSync("ffmpeg", ["-y", "-loglevel", "error", ...input, "-filter_complex", filter, file], { stdio: "inherit" });
 await rm(frames, { recursive: true });
