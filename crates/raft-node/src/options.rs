@@ -45,8 +45,7 @@ pub struct Options {
     /// Members call each other once a second, so this is rounded up to whole seconds, and is at least two.
     pub unreachable_after: Duration,
     /// Whether the node runs with a rule of Raft switched off in [`Config::rules`], to show what then breaks. Such a
-    /// node can lose data, and logs a warning. Default: `true`. Set it to `false` if the `Config` comes from code that
-    /// you do not control.
+    /// node can lose data, and logs a warning. Default: `false`.
     pub allow_broken_rules: bool,
 }
 
@@ -84,7 +83,7 @@ impl Options {
             requests_max: 65_536,
             tape_bytes: 0,
             unreachable_after: Duration::from_secs(3),
-            allow_broken_rules: true,
+            allow_broken_rules: false,
         }
     }
 

@@ -236,9 +236,8 @@ fn missing_addresses_are_named_as_the_reason_for_no_leader() {
 }
 
 #[test]
-fn node_refuses_to_switch_a_rule_off_if_its_options_forbid_it() {
+fn node_refuses_to_switch_a_rule_off_unless_its_options_allow_it() {
     let mut options = Options::new(NEW_NODE, [NEW_NODE]);
-    options.allow_broken_rules = false;
     let start = |options: &Options| {
         Node::start(
             options,
@@ -255,4 +254,6 @@ fn node_refuses_to_switch_a_rule_off_if_its_options_forbid_it() {
     assert!(changed.wait().is_err());
     options.config.rules = broken;
     assert!(matches!(start(&options), Err(StartError::RuleSwitchedOff)));
+    options.allow_broken_rules = true;
+    assert!(start(&options).is_ok());
 }

@@ -201,6 +201,7 @@ fn connections_from_other_programs_are_refused() {
 fn node_with_a_rule_switched_off_runs_and_warns() {
     collect_warnings();
     let cluster = cluster(1)
+        .with(|options| options.allow_broken_rules = true)
         .with(|options| options.config.rules.vote_checks_log = false)
         .started();
     let node = &cluster[cluster.leader()];

@@ -129,6 +129,7 @@ fn incident_without(rule: &str) -> Incident {
     let nodes = members.map(|id| {
         let mut options = Options::new(id, members);
         options.tape_bytes = 1 << 20;
+        options.allow_broken_rules = true;
         options.config.rules.set(rule, false).unwrap();
         Node::start(&options, Memory::new(), network.join(id), KeyValue::default()).unwrap()
     });
