@@ -1,6 +1,7 @@
 //! The config file of a cluster. All nodes of the cluster use the same file.
 
 mod file;
+mod ini_keys;
 mod legacy;
 
 use crate::error::Error;

@@ -1,6 +1,7 @@
 //! Reads a config file as people and their editors write it.
 
 use crate::error::Error;
+use crate::nodes::config::ini_keys;
 use crate::nodes::config::legacy::{self, ParseMode};
 use crate::nodes::config::{Config, Protocol, host_of, is_loopback, node_directory, number};
 use crate::nodes::data_directory::is_used;
@@ -30,9 +31,8 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
     let (mut config, former_data) = if extension.eq_ignore_ascii_case("ini") {
         parse_ini(text, config_directory)?
     } else {
-        let config: Config = toml::from_str(text).map_err(|error| {
-            pasted_character(text).unwrap_or_else(|| error.to_string().trim_end().to_owned())
-        })?;
+        let config: Config = toml::from_str(text)
+            .map_err(|error| pasted_character(text).unwrap_or_else(|| describe(&error, text)))?;
         let data = config.data.clone();
         (config, Some(data))
     };
@@ -54,6 +54,27 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
         *warning = format!("{}: {warning}", path.display());
     }
     Ok(config)
+}
+
+/// Gives the position of an error. The parser would quote its line, which may have the password.
+fn describe(error: &toml::de::Error, text: &str) -> String {
+    let Some(before) = error.span().and_then(|span| text.get(..span.start)) else {
+        return error.message().to_owned();
+    };
+    let line = before.matches('\n').count() + 1;
+    let line_start = before.rsplit('\n').next().unwrap_or_default();
+    let column = line_start.chars().count() + 1;
+    // A message about a value of the wrong type quotes that value.
+    let problem = if line_start
+        .trim_start()
+        .trim_start_matches(['"', '\''])
+        .starts_with("password")
+    {
+        "write the password between single quotes, as in password = '...'"
+    } else {
+        error.message()
+    };
+    format!("line {line}, column {column}: {problem}")
 }
 
 /// Names a character from a web page or a word processor that breaks the syntax. The parser would quote a line that
@@ -119,6 +140,7 @@ fn check_encoding(config: &Config) -> Result<(), String> {
 
 /// Returns the config, and the data directory that earlier versions read from the same text.
 fn parse_ini(text: &str, config_directory: &Path) -> Result<(Config, Option<PathBuf>), String> {
+    ini_keys::check(text)?;
     let read = legacy::read(text, ParseMode::Current);
     let former = legacy::read(text, ParseMode::Former).ok().filter(|former| {
         let data = join(config_directory, &former.data);
@@ -142,6 +164,8 @@ fn parse_ini(text: &str, config_directory: &Path) -> Result<(Config, Option<Path
             }
             Ok((config, data))
         }
+        // Earlier versions have missed some passwords, and a node must not run without its own.
+        Err(problem) if former.password.is_none() && ini_keys::has_password(text) => Err(problem),
         Err(problem) => {
             former.warnings = vec![format!(
                 "{problem}. Until that is corrected, the file is read as by the version that saved the data, \
@@ -441,6 +465,65 @@ mod tests {
             let error = toml(format!("{line}\n{NODE}")).unwrap_err();
             assert!(!error.contains("U+"), "{error}");
         }
+    }
+
+    #[test]
+    fn error_on_the_line_of_the_password_gives_its_position_and_nothing_of_it() {
+        for line in [
+            "password = 7531hunter",
+            "password = \"7531hunter",
+            "password = \"7531\\hunter\"",
+            "password = 7531",
+            "\"password\" = [\"7531\"]",
+            "password: 7531hunter",
+            "pasword = \"7531hunter\"",
+            "name = \"a\" password = \"7531hunter\"",
+        ] {
+            let error = toml(format!("# a\r\n{line}\r\n{NODE}")).unwrap_err();
+            assert!(error.starts_with("line 2, column "), "{error}");
+            assert!(!error.contains("7531") && !error.contains("hunter"), "{error}");
+        }
+    }
+
+    #[test]
+    fn ini_file_whose_password_or_directory_would_be_ignored_is_refused_with_and_without_data() {
+        let in_cluster = |lines: &str| INI.replace("[Cluster]\n", &format!("[Cluster]\n{lines}\n"));
+        let root = std::env::temp_dir().join(format!("raftarium-config-{}-keys", std::process::id()));
+        std::fs::create_dir_all(root.join("node-1")).unwrap();
+        std::fs::write(root.join("node-1/identity"), "").unwrap();
+        for (text, part) in [
+            (
+                in_cluster("Pasword = hunter"),
+                "line 2 has the unknown key Pasword",
+            ),
+            (in_cluster("DataDirectroy = d"), "unknown key DataDirectroy"),
+            (in_cluster("Pasword = hunter\nDebug"), "unknown key Pasword"),
+            (
+                in_cluster("password = hunter\nDebug\nNodeCount = 2"),
+                "line 3 is neither",
+            ),
+            (in_cluster("Password hunter\nNodeCount = 2"), "line 2 is neither"),
+            (in_cluster("Password hunter=1"), "line 2 has"),
+            (format!("{INI}[DEFAULT]\nPasword = hunter"), "unknown key Pasword"),
+            (format!("{INI}Password = hunter"), "only in the section [Cluster]"),
+            (
+                format!("Password = hunter\n{INI}"),
+                "only in the section [Cluster]",
+            ),
+            (
+                INI.replace("[Nodes]\n", "[Nodes]\nPassword = hunter\n"),
+                "only in the section",
+            ),
+        ] {
+            for directory in [&root, Path::new("/missing")] {
+                let error = parse(text.as_bytes(), &directory.join("raft.ini"), None).unwrap_err();
+                assert!(
+                    error.contains(part) && !error.contains("hunter"),
+                    "{text}: {error}"
+                );
+            }
+        }
+        std::fs::remove_dir_all(&root).unwrap();
     }
 
     #[test]

@@ -1,21 +1,9 @@
 //! Reads a legacy `raft.ini` config file.
 
+use crate::nodes::config::ini_keys::NODE_KEYS;
 use crate::nodes::config::{Config, NodeConfig};
 use ini::Ini;
 use std::collections::BTreeMap;
-
-/// The keys of `[Cluster]`. The last one is accepted and ignored.
-const CLUSTER_KEYS: [&str; 7] = [
-    "DataDirectory",
-    "Password",
-    "ElectionTimeout",
-    "HeartbeatInterval",
-    "NodeCount",
-    "Debug",
-    "StorageClass",
-];
-/// The keys of a node's section. The last one is accepted and ignored.
-const NODE_KEYS: [&str; 4] = ["Id", "Host", "Port", "Label"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ParseMode {
@@ -170,25 +158,19 @@ impl File {
                 .any(|(_, label)| self.is_same(name, &format!("Node.{label}")))
         };
         for (section, values) in self.ini.iter().filter(|(_, values)| !values.is_empty()) {
-            let known = match section {
-                Some(name) if self.is_same(name, "Nodes") => continue,
-                Some(name) if self.is_same(name, "Cluster") => CLUSTER_KEYS.to_vec(),
-                Some(name) if self.is_same(name, "DEFAULT") => [&CLUSTER_KEYS[..], &NODE_KEYS].concat(),
-                Some(name) if is_node(name) => NODE_KEYS.to_vec(),
-                Some(name) => {
-                    warnings.push(format!("[{name}] is ignored: it is no node that [Nodes] lists"));
-                    continue;
-                }
-                None => {
-                    warnings.push("the keys above the first section are ignored".to_owned());
-                    continue;
-                }
-            };
-            let (section, list) = (section.unwrap_or_default(), known.join(", "));
-            let keys = values.iter().map(|(key, _)| key);
-            let unknown = keys.filter(|key| !known.iter().any(|known| self.is_same(key, known)));
-            warnings
-                .extend(unknown.map(|key| format!("{key} in [{section}] is ignored: the keys are {list}")));
+            let name = section.unwrap_or_default();
+            if is_node(name) {
+                let list = NODE_KEYS.join(", ");
+                let keys = values.iter().map(|(key, _)| key);
+                let unknown = keys.filter(|key| !NODE_KEYS.iter().any(|known| self.is_same(key, known)));
+                warnings
+                    .extend(unknown.map(|key| format!("{key} in [{name}] is ignored: the keys are {list}")));
+            } else if !["Cluster", "DEFAULT", "Nodes"]
+                .iter()
+                .any(|known| self.is_same(name, known))
+            {
+                warnings.push(format!("[{name}] is ignored: it is no node that [Nodes] lists"));
+            }
         }
         if let Ok(Some(password)) = self.get("Cluster", "Password")
             && before_comment(password) != password.trim()
@@ -247,19 +229,8 @@ mod tests {
     #[test]
     fn ignored_keys_and_sections_get_a_warning() {
         for (text, warning) in [
-            (
-                SAMPLE_INI.replace("Debug", "Secret"),
-                "Secret in [Cluster] is ignored",
-            ),
-            (
-                format!("{SAMPLE_INI}Password = x\n"),
-                "Password in [Node.B] is ignored",
-            ),
+            (format!("{SAMPLE_INI}Room = x\n"), "Room in [Node.B] is ignored"),
             (format!("{SAMPLE_INI}[Node.C]\nPort = 1\n"), "[Node.C] is ignored"),
-            (
-                format!("Password = x\n{SAMPLE_INI}"),
-                "the keys above the first section",
-            ),
         ] {
             let warnings = read(&text).unwrap().warnings;
             assert!(
