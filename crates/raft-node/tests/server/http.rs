@@ -323,13 +323,20 @@ fn keys_and_values_that_are_not_text_are_exact_on_every_route() {
 }
 
 #[test]
-fn misspelt_parameter_is_named_in_a_warning_and_the_request_works() {
+fn misspelt_parameter_fails_a_write_and_gets_a_warning_in_a_read() {
     let cluster = Servers::start(|_| {});
-    let response = cluster.http(0, "PUT /v1/keys/x?t%22l%0A=5&ttl=60\n\n1");
-    assert_eq!(
-        response.assert_status(204).header("warning"),
-        "299 - \"the parameter t%22l%0A is unknown, and is ignored: this request takes ttl\""
-    );
+    cluster.http(0, "PUT /v1/keys/x?ttl=60\n\n1").assert_status(204);
+    for (request, name) in [
+        ("PUT /v1/keys/x?t%22l%0A=5&ttl=60\n\n2", "t%22l%0A"),
+        ("PUT /v1/keys/x?TTL=60\n\n2", "TTL"),
+        ("DELETE /v1/keys/x?cas=9", "cas"),
+    ] {
+        let response = cluster.http(0, request);
+        response
+            .assert_status(400)
+            .assert_contains(&format!("the parameter {name} is unknown"));
+    }
+    assert_eq!(cluster.http(0, "GET /v1/keys/x").body, b"1");
     let response = cluster.http(0, "GET /v1/keys?after=a&prefx=y");
     assert!(
         response

@@ -4,7 +4,7 @@ use crate::server::Settings;
 use crate::server::clients::Clients;
 use crate::server::feed::Feed;
 use crate::server::http::memory::Budget;
-use crate::server::http::parameters::{Logged, warn_of_unknown};
+use crate::server::http::parameters::{Logged, check_names};
 use crate::server::http::{
     Failure, check_caller, history, listener, memory, metrics, state, tape, unknown_method,
 };
@@ -64,7 +64,7 @@ impl<M: StateMachine> MonitorState<M> {
             .merge(guarded)
             .method_not_allowed_fallback(unknown_method)
             .layer(from_fn_with_state(self.clone(), memory::read_posted::<M>))
-            .layer(from_fn_with_state(Logged::default(), warn_of_unknown))
+            .layer(from_fn_with_state(Logged::default(), check_names))
             .layer(from_fn_with_state(self.settings.clone(), check_caller));
         let all = Router::new()
             .route("/livez", get(state::live::<M>))

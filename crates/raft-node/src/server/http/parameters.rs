@@ -1,12 +1,12 @@
 //! The parameters of an address.
 
 use crate::mutex::lock;
-use crate::server::http::binary;
+use crate::server::http::{bad_request, binary};
 use axum::extract::{Request, State};
 use axum::http::header::WARNING;
 use axum::http::{HeaderValue, Method, Uri};
 use axum::middleware::Next;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -41,27 +41,30 @@ pub(super) fn key(uri: &Uri, name: &str) -> Vec<u8> {
     found.map(|(_, value)| decode(value)).unwrap_or_default()
 }
 
-/// Names each parameter that a route ignores. It cannot be refused, because programs may be sending it.
-pub(super) async fn warn_of_unknown(State(logged): State<Logged>, request: Request, next: Next) -> Response {
+/// Refuses a write with an unknown parameter, which may be a condition or a lifetime. A read only gets a warning.
+pub(super) async fn check_names(State(logged): State<Logged>, request: Request, next: Next) -> Response {
     let known: &[&str] = match request.uri().path() {
         "/v1/keys" | "/v1/watch" => &["prefix", "after"],
         path if path.starts_with("/v1/keys/") && request.method() == Method::PUT => &["ttl"],
         _ => &[],
     };
-    let unknown = pairs(request.uri()).filter(|(name, _)| known.iter().all(|known| known.as_bytes() != name));
-    let warning = |(name, _): (Vec<u8>, &str)| {
-        let name = &name[..name.len().min(NAME_BYTES_MAX)];
-        let name = percent_encode(name, NAME_ESCAPES);
-        let known = if known.is_empty() {
-            "none".to_owned()
-        } else {
-            known.join(" and ")
-        };
-        format!("the parameter {name} is unknown, and is ignored: this request takes {known}")
+    let takes = if known.is_empty() {
+        "this request takes none".to_owned()
+    } else {
+        format!("this request takes {}", known.join(" and "))
     };
-    let warnings: Vec<_> = unknown.take(NAMES_MAX).map(warning).collect();
+    let unknown = pairs(request.uri()).filter(|(name, _)| known.iter().all(|known| known.as_bytes() != name));
+    let escape = |(name, _): (Vec<u8>, &str)| {
+        percent_encode(&name[..name.len().min(NAME_BYTES_MAX)], NAME_ESCAPES).to_string()
+    };
+    let names: Vec<_> = unknown.take(NAMES_MAX).map(escape).collect();
+    if let Some(name) = names.first().filter(|_| !request.method().is_safe()) {
+        let text = format!("the parameter {name} is unknown, so nothing was changed: {takes}");
+        return bad_request(text).into_response();
+    }
     let mut response = next.run(request).await;
-    for warning in warnings {
+    for name in names {
+        let warning = format!("the parameter {name} is unknown, and is ignored: {takes}");
         if let Ok(value) = HeaderValue::try_from(format!("299 - \"{warning}\"")) {
             response.headers_mut().append(WARNING, value);
         }
