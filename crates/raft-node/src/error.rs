@@ -11,7 +11,9 @@ use thiserror::Error;
 #[non_exhaustive]
 pub enum RequestError {
     /// No leader is known. Try again in a moment.
-    #[error("no leader is known: a majority of the nodes must run and reach each other")]
+    #[error(
+        "no leader is known: a majority of the nodes must run and reach each other, and in a new cluster all nodes"
+    )]
     NoLeader,
     /// The node was removed from the cluster, or has not joined it yet.
     #[error("this node is not a member of the cluster: ask another node")]
@@ -166,7 +168,9 @@ pub enum StartError {
     #[error("cannot start a thread: {0}")]
     Thread(io::Error),
     /// No leader was elected in time.
-    #[error("no leader was elected in time: a majority of the nodes must run and reach each other")]
+    #[error(
+        "no leader was elected in time: a majority of the nodes must run and reach each other, and in a new cluster all nodes"
+    )]
     NoLeader,
 }
 

@@ -89,7 +89,7 @@ struct MembersState {
     configuration: Vec<NodeId>,
     /// The members in the latest committed configuration, and when this node applied it.
     committed: Option<(Vec<NodeId>, Instant)>,
-    /// The disks of nodes that have connected and have not announced themselves yet.
+    /// The disks of nodes that this one has met, and that have not announced themselves yet.
     callers: BTreeMap<NodeId, u128>,
     /// The command version that the cluster uses.
     version: u32,

@@ -358,9 +358,12 @@ impl<M: StateMachine> Node<M> {
         self.input(Input::Resume)
     }
 
-    /// Makes the node start an election at once, without waiting for its election timeout.
+    /// Makes the node start an election at once, without waiting for its election timeout. A node with an empty log
+    /// starts it once it has met its [`Options::nodes_to_meet`].
     pub fn campaign(&self) -> Answer<()> {
-        self.input(Input::Campaign)
+        let (sender, answer) = Answer::channel();
+        let _ = self.0.events.send_to_protocol_thread(Event::Campaign(sender));
+        answer
     }
 
     fn input(&self, input: Input) -> Answer<()> {

@@ -13,6 +13,12 @@ pub struct Options {
     /// The members with which the cluster was founded. The list is the same on all nodes for ever, also on those that
     /// join later and after these members have left, because the cluster's id is computed from it.
     pub first_members: Vec<NodeId>,
+    /// While its log is empty, this node starts no election until it has met all these nodes, and found them empty too.
+    /// Otherwise a majority that has lost its disks would found the cluster again. It still votes and follows.
+    ///
+    /// Default: the first members. Add the nodes that have joined since, and leave out only those that you know to
+    /// have no data.
+    pub nodes_to_meet: Vec<NodeId>,
     /// The addresses of the nodes. If a node has announced another address in the log, that one is tried
     /// first.
     pub addresses: Vec<(NodeId, String)>,
@@ -74,6 +80,7 @@ impl Options {
         }
         Self {
             config,
+            nodes_to_meet: first_members.clone(),
             first_members,
             addresses: Vec::new(),
             service: String::new(),

@@ -64,6 +64,8 @@ pub(crate) struct Core {
     pub(crate) peers: Peers,
     pub(crate) status_log: StatusLog,
     pub(crate) leadership: Leadership,
+    /// The program has asked for an election, which has to wait until this node may found the cluster.
+    pub(crate) wants_election: bool,
     /// The log had this entry at the start, and so had a durable state machine.
     pub(crate) unconfirmed_in_database: Option<Index>,
     /// This node's data differs from that of the majority, so no other node may get it.
@@ -139,13 +141,7 @@ impl Core {
         self.begin_timeline();
         while self.node.halted().is_none() && self.propose_batch() {}
         self.retry_promotions();
-        if self
-            .node
-            .deadline()
-            .is_some_and(|deadline| deadline <= self.now())
-        {
-            self.input(Input::Timeout);
-        }
+        self.run_timers();
         while let Some((output, _causes)) = self.node.poll_output() {
             self.dispatch_output(output);
         }
@@ -197,7 +193,7 @@ impl Core {
     }
 
     fn next_deadline(&self) -> Clock {
-        let deadline = self.node.deadline();
+        let deadline = self.node.deadline().filter(|_| !self.waits_to_found());
         let deadline =
             deadline.and_then(|deadline| self.started.checked_add(Duration::from_micros(deadline.0)));
         deadline.map_or(self.peers.next_round(), |deadline| {
@@ -268,6 +264,7 @@ impl Core {
 
     fn receive(&mut self, envelope: Envelope) {
         if is_hello(&envelope) {
+            self.end_founding_at_first_entry();
             match self.peers.handle_hello(&envelope, self.node.configuration()) {
                 Ok(Some(node)) => self.propose_add_step(node),
                 Ok(None) => self.check_offsets(),
@@ -340,6 +337,15 @@ impl Core {
                 }
                 self.node.cut(self.now(), to, cut);
                 let _ = sender.send(Ok(()));
+            }
+            Event::Campaign(sender) => {
+                self.wants_election = self.waits_to_found();
+                let done = if self.wants_election {
+                    Ok(())
+                } else {
+                    self.node.handle(self.now(), Input::Campaign)
+                };
+                let _ = sender.send(done.map_err(|error| RequestError::Settings(error.to_string())));
             }
             Event::NodeCall(node_call) => {
                 let now = self.now();

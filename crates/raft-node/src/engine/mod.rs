@@ -103,6 +103,8 @@ pub(crate) enum Event {
     Change(Change, bool, crate::answer::Sender<()>),
     /// Stop (`true`) or resume sending messages to the node with this id.
     Cut(NodeId, bool, crate::answer::Sender<()>),
+    /// Start an election.
+    Campaign(crate::answer::Sender<()>),
     /// A function that inspects or controls the node.
     NodeCall(NodeCall),
     /// All writes up to this one are on disk.

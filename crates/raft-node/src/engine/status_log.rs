@@ -1,7 +1,7 @@
 //! Writes what an operator needs to know into the program's log: once, and again when it has changed.
 
 use crate::engine::slow_disk::warn_of_stall;
-use crate::handshake::Peers;
+use crate::handshake::{Founding, Peers};
 use raft::{Configuration, NodeId, Role, Term};
 
 /// A node says that it waits for a majority after this many rounds of the handshake without a leader.
@@ -14,6 +14,8 @@ pub(crate) struct StatusLog {
     role: Option<(Role, Term)>,
     members: Option<Configuration>,
     leaderless_rounds: u32,
+    /// The wait for the founding that was last logged.
+    founding: Option<Founding>,
     /// The error of this machine's clock that was last logged, in seconds.
     clock_error: i64,
     clocks_disagree: bool,
@@ -45,10 +47,32 @@ impl StatusLog {
         }
     }
 
+    fn warn_of_founding(&mut self, founding: &Founding) {
+        if self.founding.replace(founding.clone()).as_ref() == Some(founding) {
+            return;
+        }
+        match founding.founded_at {
+            Some(peer) => log::warn!(
+                "has no data, and waits for the nodes with data to elect a leader, such as node {peer}: start them all"
+            ),
+            None => log::warn!(
+                "has no data, and founds a cluster only once it has met all its nodes; no contact with: {}. Start \
+                 them. If the cluster has run before, check the path of this node's data directory",
+                list(&Vec::from_iter(founding.unmet.iter().copied()))
+            ),
+        }
+    }
+
     pub(crate) fn round_ended(&mut self, node: &raft::Node, peers: &Peers) {
         if node.leader().is_none() && !node.is_paused() {
             self.leaderless_rounds = self.leaderless_rounds.saturating_add(1);
-            if self.leaderless_rounds == WARN_AFTER_LEADERLESS_ROUNDS {
+            let is_voter = node.configuration().is_voter(node.id());
+            let founding = (peers.founding.as_ref()).filter(|founding| is_voter && founding.must_wait());
+            if let Some(founding) = founding {
+                if self.leaderless_rounds >= WARN_AFTER_LEADERLESS_ROUNDS {
+                    self.warn_of_founding(founding);
+                }
+            } else if self.leaderless_rounds == WARN_AFTER_LEADERLESS_ROUNDS {
                 let (voters, missing) = (
                     node.configuration().all_voters(),
                     peers.missing(node.configuration()),

@@ -15,6 +15,8 @@ pub(crate) struct Caller {
     /// An entry that is certainly on its disk.
     pub(crate) has_entry: u64,
     pub(crate) version: u32,
+    /// Its [`Identity::cluster`].
+    pub(crate) cluster: u64,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -73,12 +75,36 @@ pub(crate) fn check_member(node: NodeId, members: &Members) -> Result<(), String
     Ok(())
 }
 
-/// Checks a node that has opened a connection, and remembers its disk. The error is the reason for a refusal.
-pub(crate) fn check_caller(caller: Caller, members: &Members) -> Result<(), String> {
+/// Checks a node that has opened a connection. The error is the reason for a refusal.
+pub(crate) fn check_caller(caller: Caller, own: Own, members: &Members) -> Result<(), String> {
+    check_cluster(caller, own, members)?;
     check_against_log(caller, members)?;
-    check_admission(caller, members)?;
-    members.record_disk(caller.node, caller.disk);
+    check_admission(caller, members)
+}
+
+/// Returns whether both nodes know the id of their cluster, and the ids differ.
+pub(super) fn is_stranger(caller: Caller, members: &Members) -> bool {
+    let ours = members.identity().cluster;
+    ours != 0 && caller.cluster != 0 && ours != caller.cluster
+}
+
+fn check_cluster(caller: Caller, own: Own, members: &Members) -> Result<(), String> {
+    if is_stranger(caller, members) {
+        return Err(stranger_message(caller.node, own.node, members));
+    }
     Ok(())
+}
+
+fn stranger_message(peer: NodeId, node: NodeId, members: &Members) -> String {
+    if members.identity().backup != 0 {
+        return format!(
+            "node {peer} has its data from before the restore: stop it, and restore this cluster's backup on that node only"
+        );
+    }
+    format!(
+        "nodes {node} and {peer} belong to different clusters with the same first members: check their addresses and \
+         their data directories. Stop the one whose data is left over from an earlier cluster"
+    )
 }
 
 fn check_against_log(caller: Caller, members: &Members) -> Result<(), String> {
@@ -130,21 +156,23 @@ fn wrong_disk_message(node: NodeId) -> String {
 
 /// Checks both nodes against each other.
 ///
-/// The order matters. A peer that this node's log shows to be wrong has no say, so a stale node cannot stop a
-/// healthy one. But a single survivor stops a majority of wiped nodes, whose logs know nothing about it.
+/// The order matters. A peer of another cluster, or one that this node's log shows to be wrong, has no say, so it
+/// cannot stop a healthy node. But a single survivor stops a majority of wiped nodes, whose logs know nothing about it.
 pub(super) fn check_hello(
     caller: Caller,
     hello: &Hello,
     own: Own,
+    is_empty: bool,
     members: &Members,
 ) -> Result<(), Rejection> {
     let theirs = Identity {
         cluster: hello.cluster,
         backup: hello.backup,
     };
+    check_cluster(caller, own, members).map_err(Rejection::Refuse)?;
     check_against_log(caller, members).map_err(Rejection::Refuse)?;
-    check_own_disk(caller.node, hello, own, members)?;
-    check_identity(caller.node, theirs, own, members)?;
+    check_own_disk(caller.node, hello, own, is_empty, members)?;
+    check_backup(caller.node, theirs, own, is_empty, members)?;
     if own.version < hello.cluster_version {
         return Err(Rejection::Halt(Halt::OldVersion(format!(
             "it understands commands up to version {}, and the cluster uses version {}: update this node",
@@ -155,7 +183,13 @@ pub(super) fn check_hello(
 }
 
 /// Checks this node against what the peer's log says about it.
-fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> Result<(), Rejection> {
+fn check_own_disk(
+    peer: NodeId,
+    hello: &Hello,
+    own: Own,
+    is_empty: bool,
+    members: &Members,
+) -> Result<(), Rejection> {
     let Some(expected) = hello.yours else {
         return Ok(());
     };
@@ -181,19 +215,26 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
              the same backup on all first members"
         )));
     }
-    if identity.backup != 0 && identity.cluster != hello.cluster {
-        return Err(Rejection::Refuse(format!(
-            "node {peer} has its data from before the restore: stop it, and restore this cluster's backup on that node only"
-        )));
+    // A node learns the id of its cluster some time after its first entries, so the peer may be a stranger.
+    if !is_empty && (identity.cluster == 0 || hello.cluster == 0) {
+        return Err(Rejection::Refuse(stranger_message(peer, node, members)));
     }
     Err(Rejection::Halt(Halt::WrongData(format!(
-        "node {peer} knows node {node} with another disk, so this one lacks the cluster's data and could vote twice. Check \
+        "node {peer} knows node {node} with another disk, so this one is not the cluster's and could vote twice. Check \
          the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the cluster, and add it \
-         under another number. Without a majority, start a new cluster from a backup or from a surviving disk"
+         under another number. Without a majority, start a new cluster from a backup or from a surviving disk. If the \
+         cluster is meant to be new, node {peer} is left over from an earlier one: stop it, and delete the data \
+         directory of node {node}"
     ))))
 }
 
-fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -> Result<(), Rejection> {
+fn check_backup(
+    peer: NodeId,
+    theirs: Identity,
+    own: Own,
+    is_empty: bool,
+    members: &Members,
+) -> Result<(), Rejection> {
     let ours = members.identity();
     // An empty node may join a restored cluster that has had a majority. Before that, the empty nodes could be one.
     let may_join = |restored: Identity, other: Identity| restored.cluster != 0 && other.cluster == 0;
@@ -202,7 +243,7 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
         "restore the same backup on all first members, each into an empty directory",
     );
     let refusal = match (ours.backup, theirs.backup) {
-        (0, 1..) if !may_join(theirs, ours) && members.is_member(node) => {
+        (0, 1..) if !may_join(theirs, ours) && is_empty && members.is_member(node) => {
             return Err(Rejection::Halt(Halt::WrongData(format!(
                 "node {peer} began with a backup, and this node did not: {advice}"
             ))));
@@ -221,10 +262,6 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
         (1.., 1..) if ours.backup != theirs.backup => {
             format!("nodes {node} and {peer} began with different backups: {advice}")
         }
-        _ if ours.cluster != 0 && theirs.cluster != 0 && ours.cluster != theirs.cluster => format!(
-            "nodes {node} and {peer} belong to different clusters with the same first members: check their addresses and \
-             their data directories"
-        ),
         _ => return Ok(()),
     };
     Err(Rejection::Refuse(refusal))

@@ -5,6 +5,7 @@
 //! repeat their hello every second, which also gives them each other's clocks and the time of the log.
 
 mod checks;
+mod founding;
 mod hello;
 mod peers;
 #[cfg(test)]
@@ -13,5 +14,6 @@ mod tests;
 pub(crate) use checks::{
     Caller, Halt, check_caller, check_member, is_refused_for_delay, refusal_to_log, refused_by,
 };
+pub(crate) use founding::Founding;
 pub(crate) use hello::{hello_to_refused, is_hello};
 pub(crate) use peers::Peers;

@@ -5,8 +5,9 @@ use crate::clock::wall::{Range, WallClocks, has_stepped};
 use crate::clock::{LogClock, Reading};
 use crate::engine::own::Own;
 use crate::handshake::checks::{
-    Caller, Halt, Rejection, check_hello, is_refused_for_delay, refusal_to_log, refused_by,
+    Caller, Halt, Rejection, check_hello, is_refused_for_delay, is_stranger, refusal_to_log, refused_by,
 };
+use crate::handshake::founding::Founding;
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};
 use raft::{Configuration, Envelope, NodeId, Term};
@@ -46,6 +47,8 @@ pub(crate) struct Peers {
     next_round: Instant,
     /// A peer counts as lost after this many rounds without a message.
     lost_after: u32,
+    /// `None` once this node's log has an entry.
+    pub(crate) founding: Option<Founding>,
     /// The messages to send now.
     pub(crate) outbox: Vec<Envelope>,
 }
@@ -80,6 +83,7 @@ impl Peers {
         clock: LogClock,
         host: Arc<dyn Host>,
         lost_after: Duration,
+        founding: Option<Founding>,
     ) -> Self {
         let rounds = lost_after.as_millis().div_ceil(ROUND_INTERVAL.as_millis());
         Self {
@@ -97,6 +101,7 @@ impl Peers {
             next_round: host.now(),
             host,
             peers: BTreeMap::new(),
+            founding,
             outbox: Vec::new(),
         }
     }
@@ -191,8 +196,10 @@ impl Peers {
                 hello.own.has_entry
             },
             version: hello.version,
+            cluster: hello.cluster,
         };
-        let verdict = check_hello(caller, &hello, own, &self.members);
+        let is_empty = self.founding.is_some();
+        let verdict = check_hello(caller, &hello, own, is_empty, &self.members);
         let Some(peer) = self.peers.get_mut(&from) else {
             return Ok(None);
         };
@@ -229,7 +236,11 @@ impl Peers {
             self.members.record_disk(from, caller.disk);
             self.open(from);
             self.read_clocks(from, &hello, configuration);
+            if let Some(founding) = &mut self.founding {
+                founding.meet(from, &hello);
+            }
         } else if !hello.refusal.is_empty()
+            && !is_stranger(caller, &self.members)
             && !is_refused_for_delay(&hello.refusal, envelope, own, &self.members)
         {
             let text: String = hello
@@ -335,8 +346,22 @@ impl Peers {
             peer.end_round(*node, configuration.is_member(*node), self.lost_after);
         }
         self.greet_members(configuration);
+        self.greet_unmet(configuration);
         self.compare_clocks(configuration);
         true
+    }
+
+    /// A node that has joined since the founding is no member in an empty log, but it may be the only survivor.
+    fn greet_unmet(&mut self, configuration: &Configuration) {
+        if let Some(founding) = self.founding.clone()
+            && configuration.is_voter(self.own.node)
+        {
+            for node in founding.unmet {
+                if !configuration.is_member(node) {
+                    self.queue_hello(node, None);
+                }
+            }
+        }
     }
 
     /// Returns the voters with which no messages pass.

@@ -4,8 +4,8 @@ use crate::announcement::Announcement;
 use crate::clock::wall::Offsets;
 use crate::clock::{LogClock, Timeline, millis};
 use crate::engine::own::Own;
-use crate::handshake::Peers;
 use crate::handshake::hello::Hello;
+use crate::handshake::{Founding, Peers};
 use crate::host::{Host, Job, Step, Worker};
 use crate::members::Identity;
 use crate::{Member, Members};
@@ -54,6 +54,7 @@ fn node_on(host: &Arc<ManualClock>, id: u32, identity: Identity) -> (Peers, Memb
             LogClock::new(host.clone()),
             host.clone(),
             Duration::ZERO,
+            (identity == Identity::default()).then(Founding::default),
         ),
         members,
         host.clone(),
@@ -102,11 +103,7 @@ fn nodes_of_different_clusters_or_backups_do_not_talk() {
         "a new node in a restored cluster"
     );
     assert_eq!(handshake([(0, 8), (0, 0)]), Err(2), "a forgotten restore");
-    assert_eq!(
-        handshake([(0, 8), (5, 0)]),
-        Err(2),
-        "a forgotten restore, noticed late"
-    );
+    assert_eq!(handshake([(0, 8), (5, 0)]), Ok(false), "a restored stranger");
 }
 
 #[test]

@@ -17,7 +17,7 @@ use crate::engine::requests::PendingRequests;
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
-use crate::handshake::Peers;
+use crate::handshake::{Founding, Peers};
 use crate::host::{Host, Job, Next, Step, Tasks, Worker};
 use crate::metrics::Metrics;
 use crate::node::announcements::Announcer;
@@ -73,6 +73,7 @@ impl<M: StateMachine> Node<M> {
         check_not_salvaged(&*storage, unconfirmed, &protocol, &members)?;
         members.set_on_disk(protocol.log().last().index);
         members.set_configuration(protocol.configuration().members());
+        let is_empty = protocol.log().last().index == Index::ZERO;
         let (started, tape) = (host.now(), tape::new(&**host, own, options.tape_bytes));
 
         let (sender, inbox) = channel();
@@ -146,9 +147,11 @@ impl<M: StateMachine> Node<M> {
                 clock.clone(),
                 host.clone(),
                 options.unreachable_after,
+                is_empty.then(|| Founding::new(own.node, &options.nodes_to_meet)),
             ),
             status_log: StatusLog::default(),
             leadership: Leadership::default(),
+            wants_election: false,
             unconfirmed_in_database: unconfirmed,
             data_differs: false,
             forwarded: HashMap::new(),

@@ -23,6 +23,8 @@ pub(super) struct Cluster<W: Workload> {
     /// The members have stored each other's announcements. Before that, nobody could recognize a wiped disk.
     pub(super) all_announced: Cell<bool>,
     pub(super) had_wrong_clock: Cell<bool>,
+    /// A node that starts sees which of the others have never run.
+    pub(super) is_one_machine: Cell<bool>,
     /// The command version of the program with which nodes start.
     pub(super) version: Cell<u32>,
     servers: RefCell<BTreeMap<NodeId, Server<W>>>,
@@ -84,6 +86,7 @@ impl<W: Workload> Cluster<W> {
             workload,
             all_announced: Cell::new(false),
             had_wrong_clock: Cell::new(false),
+            is_one_machine: Cell::new(false),
             servers: RefCell::default(),
             started: Instant::now(),
             snapshot_bytes: 512 << random.below(7),
@@ -209,12 +212,16 @@ impl<W: Workload> Cluster<W> {
 
     /// Starts a node, unless it runs, and lets the supervisor restart it.
     pub(super) fn start(&self, id: NodeId) -> Result<(), StartError> {
+        let may_have_data =
+            |server: &Server<W>| !self.is_one_machine.get() || !server.disk.files.files().is_empty();
+        let nodes_to_meet = self.ids_where(may_have_data);
         let mut server = self.server(id);
         server.is_enabled = true;
         if server.running.is_some() {
             return Ok(());
         }
-        let (options, storage) = self.open(id, &server.disk);
+        let (mut options, storage) = self.open(id, &server.disk);
+        options.nodes_to_meet = nodes_to_meet;
         let (port, machine) = (
             Arc::new(self.network.port(id)),
             self.workload.machine(id, &server.disk),

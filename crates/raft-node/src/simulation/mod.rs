@@ -15,6 +15,8 @@ mod batch;
 mod cluster;
 mod far_behind;
 mod faults;
+#[cfg(test)]
+mod founding;
 mod host;
 #[cfg(test)]
 mod ledger;

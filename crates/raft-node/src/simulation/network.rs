@@ -29,6 +29,8 @@ pub(super) struct State {
     pub(super) extra_delay_ms: u64,
     /// Cut a link as soon as a snapshot has crossed it, so that no entries follow.
     pub(super) cuts_after_snapshot: bool,
+    /// Deliver at once and in order, and leave all writes to the receiver's disk worker.
+    pub(super) is_direct: bool,
 }
 
 impl Network {
@@ -68,14 +70,17 @@ impl Network {
     }
 
     async fn deliver(self, envelope: Envelope, delay: Duration) {
-        tokio::time::sleep(delay).await;
+        let is_direct = self.state().is_direct;
+        if !is_direct {
+            tokio::time::sleep(delay).await;
+        }
         let (from, to) = (envelope.from, envelope.to);
         let wakes = [from, to].map(|node| self.state().asleep.get(&node).copied());
         if let Some(wakes) = wakes[0].max(wakes[1]) {
             tokio::time::sleep_until(wakes + delay).await;
         }
         match self.inbox(from, to) {
-            Some(inbox) if self.random.percent(50) => inbox.message(envelope),
+            Some(inbox) if is_direct || self.random.percent(50) => inbox.message(envelope),
             Some(inbox) => inbox.message_with_entries(envelope),
             None => {
                 if let Some(sender) = self.inbox(from, from).filter(|_| self.random.percent(50)) {

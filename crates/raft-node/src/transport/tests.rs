@@ -444,6 +444,9 @@ fn node_with_replaced_disk_is_refused_until_it_is_added_again() {
     let _second = Endpoint::of(2, &members);
     let (mut first, events) = inbox(1, &members);
     call(&PlainConnector, NodeId(2), Purpose::Urgent, &first).unwrap();
+    // A connection alone proves nothing: its caller may be a stranger.
+    assert!(members.has_same_disk(NodeId(1), 9));
+    members.record_disk(NodeId(1), first.own.disk);
     first.own.disk = 9;
     let refused = call(&PlainConnector, NodeId(2), Purpose::Urgent, &first).err();
     assert!(refused.is_some_and(|error| error.to_string().contains("another disk than before")));

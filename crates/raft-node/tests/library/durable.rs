@@ -217,6 +217,8 @@ impl ThreeNodes {
         let (id, (disk, database)) = (FOUNDERS[position], self.parts[position].clone());
         let mut options = Options::new(id, FOUNDERS);
         (options.kept_entries, options.config.check_quorum) = (0, false);
+        // Some tests start the third node late.
+        options.nodes_to_meet.truncate(2);
         Node::start(&options, disk, self.network.join(id), database)
     }
 

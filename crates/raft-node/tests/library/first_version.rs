@@ -26,6 +26,7 @@ impl StateMachine for Versions {
 fn start(network: &Local, position: usize, version: u32, disk: &Memory) -> Node<Versions> {
     let mut options = Options::new(FOUNDERS[position], FOUNDERS);
     options.version = version;
+    options.nodes_to_meet.truncate(2);
     Node::start(&options, disk.clone(), network.join(FOUNDERS[position]), Versions).unwrap()
 }
 

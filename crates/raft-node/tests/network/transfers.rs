@@ -11,7 +11,9 @@ use std::thread;
 /// Starts two nodes, and later a third one that needs a snapshot. Returns the cluster, its leader, and the
 /// number of submitted bytes.
 fn cluster_with_late_node(gate: &Arc<Gate>) -> (Cluster, NodeId, usize) {
-    let mut cluster = cluster(3).with(|options| timeouts::set(&mut options.config, 500));
+    let mut cluster = cluster(3)
+        .with_late_founder()
+        .with(|options| timeouts::set(&mut options.config, 500));
     for id in [1, 2].map(NodeId) {
         let slow = SlowTransport(cluster.port(id), gate.clone());
         cluster.start_with(id, slow, TextMachine::default());

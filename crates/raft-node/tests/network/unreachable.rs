@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 #[test]
 fn node_that_cannot_be_reached_is_reported_and_causes_no_elections() {
     collect_warnings();
-    let mut cluster = cluster(3).with(|options| timeouts::set(&mut options.config, 500));
+    let mut cluster = cluster(3)
+        .with_late_founder()
+        .with(|options| timeouts::set(&mut options.config, 500));
     // The address of node 3 leads to a program that closes every connection.
     let other = TcpListener::bind("127.0.0.1:0").unwrap();
     cluster

@@ -204,7 +204,9 @@ fn log_with_large_commands_stays_small() {
 
 #[test]
 fn received_snapshot_replaces_the_entries_on_the_disk() {
-    let mut cluster: Cluster = Cluster::new(3).with(|options| options.kept_entries = 0);
+    let mut cluster: Cluster = Cluster::new(3)
+        .with_late_founder()
+        .with(|options| options.kept_entries = 0);
     cluster.start(ONE);
     cluster.start(TWO);
     cluster.nodes.values().for_each(save_snapshot);

@@ -75,6 +75,11 @@ impl<M: StateMachine + Default, D: Disk> Cluster<M, D> {
         self
     }
 
+    /// Lets the others found the cluster without the last founder.
+    pub(crate) fn with_late_founder(self) -> Self {
+        self.with(|options| _ = options.nodes_to_meet.pop())
+    }
+
     /// Gives each founder a new port.
     pub(crate) fn over_tcp(mut self) -> Self {
         for id in self.founders.clone() {

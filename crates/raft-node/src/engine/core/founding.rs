@@ -1,11 +1,39 @@
-//! The first entries of a new cluster: its command version and its identity.
+//! Founds a cluster: its first election, its command version and its identity.
 
 use crate::engine::core::Core;
 use crate::entry::Body;
+use crate::handshake::Founding;
 use crate::members::Identity;
-use raft::{Index, Payload};
+use raft::{Index, Input, Payload};
 
 impl Core {
+    pub(super) fn waits_to_found(&self) -> bool {
+        self.peers.founding.as_ref().is_some_and(Founding::must_wait)
+    }
+
+    pub(super) fn end_founding_at_first_entry(&mut self) {
+        if self.node.log().last().index > Index::ZERO {
+            self.peers.founding = None;
+            self.wants_election = false;
+        }
+    }
+
+    /// Gives the protocol a timeout that is due, unless that could start an election which has to wait.
+    pub(super) fn run_timers(&mut self) {
+        self.end_founding_at_first_entry();
+        let is_due = (self.node.deadline()).is_some_and(|deadline| deadline <= self.now());
+        if self.waits_to_found() {
+            // This ends the requests that wait for a silent leader, as the timeout would.
+            if is_due && self.node.leader().is_some() {
+                self.input(Input::ForgetLeader);
+            }
+        } else if std::mem::take(&mut self.wants_election) {
+            self.input(Input::Campaign);
+        } else if is_due {
+            self.input(Input::Timeout);
+        }
+    }
+
     /// Lets a new cluster begin with the latest command version that the nodes met so far understand. Must be called
     /// before a new leader takes any command.
     pub(super) fn propose_first_version(&mut self) {

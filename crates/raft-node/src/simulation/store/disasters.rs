@@ -18,13 +18,13 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// Wipes the disks of a majority. The empty nodes must stop serving once they meet a survivor, whose disk must
-/// have all that was written.
+/// Wipes the disks of a majority. The empty nodes must not serve, and a survivor's disk must have all that was
+/// written.
 pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) -> Option<()> {
     let history = cluster.workload.history.borrow().clone()?;
     let calls: [_; KEYS] = std::array::from_fn(|key| history.borrow().begin(key));
     operator::recover(cluster).await?;
-    let mut nightly = File::back_up(cluster).await?;
+    let nightly = File::back_up(cluster).await?;
     sleep(cluster.random.millis(0..=500)).await;
     let (old, lineage) = (lose_disks(cluster), cluster.random.next());
     let ids = cluster.ids();
@@ -39,10 +39,7 @@ pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) 
     }
     if survivors_come_late {
         wiped.iter().for_each(|node| operator::start(cluster, *node));
-        sleep(cluster.random.millis(100..=3_000)).await;
-        if let Ok(Some(new)) = timeout(Duration::from_secs(1), File::download(cluster, wiped[0])).await {
-            nightly.replace(new);
-        }
+        expect_no_service(cluster, "empty majority serves alone").await;
     }
     operator::heal(cluster);
     expect_no_service(cluster, "empty majority serves").await;

@@ -126,6 +126,7 @@ fn scripts_behind_one_with_an_unknown_outcome_are_refused() {
                     .sync_ms_max
                     .store(10_000_000, Relaxed);
             }
+            cluster.network.state().is_direct = true;
             let replies = cluster.connect(leader).unwrap().pipeline(&commands).await;
             assert_eq!(
                 replies,

@@ -133,6 +133,12 @@ pub(super) fn check_not_rejected(directory: &dyn Directory) -> Result<(), Storag
     })
 }
 
+/// Returns whether a rejection says nothing about the data. Earlier versions wrote this one for a node of any other
+/// cluster with the same first members.
+pub(super) fn may_be_by_stranger(reason: &str) -> bool {
+    reason.contains("with another disk, so this one lacks the cluster's data")
+}
+
 pub(super) fn set_highest_restored(directory: &dyn Directory, applied: Index) -> Result<(), StorageError> {
     replace(directory, RESTORED, applied.0.to_string().as_bytes()).map(drop)
 }

@@ -64,7 +64,10 @@ impl IntactPart {
 
     pub(super) fn of(directory: Arc<dyn Directory>) -> Result<Self, StorageError> {
         restore::check_finished(&*directory)?;
-        identity::check_not_rejected(&*directory)?;
+        match identity::check_not_rejected(&*directory) {
+            Err(StorageError::Rejected { reason, .. }) if identity::may_be_by_stranger(&reason) => {}
+            checked => checked?,
+        }
         let (scan, snapshot_files) = (Scan::of(&*directory)?, directory.path("snapshot-*"));
         let (snapshots, unusable) = Snapshots::intact(directory.clone())?;
         let snapshot = snapshots.latest()?.map(|reader| reader.snapshot);

@@ -92,6 +92,9 @@ pub(super) struct Hello {
     /// The address at which the caller can be called.
     #[prost(string, tag = "11")]
     address: String,
+    /// The caller's [`Identity::cluster`](crate::members::Identity::cluster).
+    #[prost(fixed64, tag = "12")]
+    cluster_identity: u64,
 }
 
 /// The answer to a handshake. If the refusal is empty, the connection is accepted.
@@ -101,8 +104,7 @@ struct Welcome {
     version: u32,
     #[prost(string, tag = "2")]
     refusal: String,
-    /// With a refusal, the node's [`handshake`] message. A wiped caller must learn at once that it is wrong, before
-    /// it elects a leader with others like it.
+    /// With a refusal, the node's [`handshake`] message. It is how a wiped caller learns that it must halt.
     #[prost(bytes = "vec", tag = "3")]
     message: Vec<u8>,
 }
@@ -127,6 +129,7 @@ pub(super) fn call(
         version: own.version,
         on_disk: inbox.members().on_disk().0,
         address: inbox.members().configured_address(own.node),
+        cluster_identity: inbox.members().identity().cluster,
     };
     stream.write_all(&MAGIC)?;
     write_frame(stream, &hello.encode_to_vec())?;
@@ -252,8 +255,9 @@ fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Purpose), String> {
         run: hello.run,
         has_entry: hello.on_disk,
         version: hello.version,
+        cluster: hello.cluster_identity,
     };
-    check_caller(caller, inbox.members())?;
+    check_caller(caller, own, inbox.members())?;
     let purpose = Purpose::ALL
         .into_iter()
         .find(|purpose| purpose.number() == hello.purpose);
