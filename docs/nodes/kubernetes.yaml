@@ -10,9 +10,6 @@ stringData:
     data = "/data"
     password = "change-me"
     quota_mib = 512
-    # Set this to false once all three nodes have been ready. Pods with new volumes then refuse to start, and
-    # cannot found an empty cluster.
-    bootstrap = true
     [nodes.1]
     listen = "0.0.0.0"
     raft = "raftarium-0.raftarium:9001"
@@ -63,7 +60,7 @@ spec:
       port: 8001
 ---
 # The password does not guard the port between the nodes. If your network plugin ignores this policy, give
-# the nodes certificates.
+# the nodes certificates, and delete RAFTARIUM_TRUSTED_NETWORK below.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -101,7 +98,7 @@ metadata:
 spec:
   serviceName: raftarium
   replicas: 3
-  # All start at once: the first node has no leader before the second runs.
+  # All start at once: a new cluster has no leader before all its nodes run.
   podManagementPolicy: Parallel
   # With `Parallel`, a rolling update would delete a pod even while another is down.
   updateStrategy:
@@ -138,6 +135,10 @@ spec:
           image: example.org/raftarium:latest
           # The list has the node number of each pod, beginning with raftarium-0.
           command: ["sh", "-c", "set -- 1 2 3; shift ${HOSTNAME##*-}; exec raftarium node --cluster /etc/raftarium/cluster.toml --node $1"]
+          env:
+            # The NetworkPolicy lets only the nodes reach each other's port.
+            - name: RAFTARIUM_TRUSTED_NETWORK
+              value: "1"
           ports:
             - name: redis
               containerPort: 6379

@@ -6,6 +6,8 @@ pub(crate) mod client;
 pub(crate) mod client_tls;
 pub(crate) mod config;
 pub(crate) mod data_directory;
+mod founding;
 pub(crate) mod logger;
+mod peer_ports;
 pub(crate) mod process;
 pub(crate) mod removed;

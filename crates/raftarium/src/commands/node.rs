@@ -5,9 +5,10 @@ use crate::arguments::values::number;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::Config;
-use crate::nodes::process;
+use crate::nodes::process::{self, Permissions};
 use crate::output::stderr_queue;
 use clap::ValueEnum;
+use clap::builder::BoolishValueParser;
 use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]
@@ -18,6 +19,10 @@ pub(crate) struct Args {
     /// Number of the node in that file.
     #[arg(short, long, value_name = "N", value_parser = number(1..=u32::MAX))]
     node: u32,
+    /// Listen for other nodes beyond loopback without certificates. Whoever reaches that port, or `fan_out`, needs no
+    /// password.
+    #[arg(long, env = "RAFTARIUM_TRUSTED_NETWORK", value_parser = BoolishValueParser::new())]
+    trusted_network: bool,
     /// Has no effect. Scripts for a legacy `raft.ini` use this option.
     #[arg(short, long, value_name = "RUNTIME", hide = true)]
     runtime: Option<Runtime>,
@@ -64,7 +69,11 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     #[cfg(unix)]
     raise_open_files_max();
     let config = Config::read(&args.cluster)?;
-    process::run(&config, args.node, args.faults, stop, &cluster_stops)?;
+    let permissions = Permissions {
+        faults: args.faults,
+        trusted_network: args.trusted_network,
+    };
+    process::run(&config, args.node, permissions, stop, &cluster_stops)?;
     stderr_queue::flush();
     Ok(Outcome::Success)
 }

@@ -23,7 +23,7 @@ pub(crate) struct Config {
     /// Tells this cluster from others whose first members have the same numbers. It cannot change later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) name: Option<String>,
-    /// `false` forbids founding the cluster again: a first member without data then refuses to start.
+    /// With `false`, a first member without data refuses to start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) bootstrap: Option<bool>,
     /// The directory with the data of the nodes, relative to this file.

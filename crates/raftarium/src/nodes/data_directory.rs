@@ -2,6 +2,7 @@
 
 use crate::error::Error;
 use std::fs::{self, DirEntry, File, TryLockError};
+use std::io::ErrorKind;
 use std::path::Path;
 
 const LOCK_FILE: &str = "lock";
@@ -20,6 +21,17 @@ pub(crate) fn is_used(directory: &Path) -> bool {
 /// Returns whether a restore into this directory has begun and not finished.
 pub(crate) fn is_restoring(directory: &Path) -> bool {
     directory.join("unfinished-restore").exists()
+}
+
+/// Returns whether a directory certainly has nothing of a node. One that cannot be read may have.
+pub(crate) fn has_no_data(directory: &Path) -> bool {
+    match fs::read_dir(directory) {
+        Ok(_) => {
+            !is_restoring(directory)
+                && !files(directory).any(|file| is_data(&file.file_name().to_string_lossy()))
+        }
+        Err(error) => error.kind() == ErrorKind::NotFound,
+    }
 }
 
 /// Deletes the lock file, which the caller holds, unless the directory has other files.

@@ -3,8 +3,7 @@
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::{Config, NodeConfig, Protocol, host_of, is_loopback};
-use crate::nodes::data_directory::is_restoring;
-use crate::nodes::{certificate_files, client_tls, logger};
+use crate::nodes::{certificate_files, client_tls, founding, logger, peer_ports};
 use raft_node::kv::KeyValue;
 use raft_node::raft::RecoverError;
 use raft_node::server::{Feed, Server, Settings};
@@ -24,12 +23,21 @@ use std::time::Duration;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// What the options of `raftarium node` allow.
+#[derive(Clone, Copy)]
+pub(crate) struct Permissions {
+    /// HTTP clients may cut the connections to other nodes.
+    pub(crate) faults: bool,
+    /// Other machines may reach the ports that neither a certificate nor the password guards.
+    pub(crate) trusted_network: bool,
+}
+
 /// Runs a node until it ends, or until one of the flags is set. `cluster_stops` means that all nodes stop, so a
 /// leader needs no successor.
 pub(crate) fn run(
     config: &Config,
     node: u32,
-    faults: bool,
+    permissions: Permissions,
     stop: &Stop,
     cluster_stops: &Stop,
 ) -> Result<(), Error> {
@@ -38,8 +46,12 @@ pub(crate) fn run(
     logger::start(node, config.debug);
     log_start(config, node, addresses);
     warn_of_loopback_names(addresses);
-    check_bootstrap(config, node, addresses)?;
-    let options = config.options(node);
+    founding::check_bootstrap(config, node, addresses)?;
+    if !permissions.trusted_network {
+        peer_ports::check_guarded(config, addresses)?;
+    }
+    let mut options = config.options(node);
+    options.nodes_to_meet = founding::nodes_to_meet(config);
     let tls = certificate_files::read(config, node)?;
     let start = listen(config.transport, addresses, tls).map_err(|error| start_error(error.into()))?;
     let mut settings = Settings::default();
@@ -48,7 +60,7 @@ pub(crate) fn run(
     (settings.redis, settings.http) = (bind_address(&addresses.redis), bind_address(&addresses.http));
     (settings.password, settings.names) = (config.password.clone(), config.http_names());
     settings.redis_addresses = config.redis_addresses();
-    settings.faults = faults;
+    settings.faults = permissions.faults;
     settings.tls = client_tls::certificate(config, node)?;
     settings.certificate_end = certificate_files::end(config, node);
     if let Some(mib) = config.quota_mib {
@@ -78,31 +90,6 @@ pub(crate) fn run(
         Ended::Halted(_) | Ended::StateMachine(_) => Err(Error::Unrecoverable(ended.to_string())),
         other => Err(Error::Node(other.to_string())),
     }
-}
-
-/// With `bootstrap = false`, a first member starts only with its data. A majority of empty nodes would found
-/// the cluster again, and acknowledge writes that are lost when a survivor returns.
-fn check_bootstrap(config: &Config, node: u32, addresses: &NodeConfig) -> Result<(), Error> {
-    let directory = config.data_directory_of(node);
-    // The storage explains a directory that cannot be read, or that has lost only some of its files.
-    let has_no_data = match std::fs::read_dir(&directory) {
-        Ok(files) => !files.flatten().any(|file| {
-            let name = file.file_name();
-            name == "identity" || name.to_string_lossy().starts_with("log-")
-        }),
-        Err(error) => error.kind() == ErrorKind::NotFound,
-    };
-    if has_no_data && !is_restoring(&directory) && config.bootstrap == Some(false) && !addresses.joins {
-        return Err(Error::Unrecoverable(format!(
-            "{} has no data, and `bootstrap = false` forbids founding the cluster again. If node {node} is new to a \
-             running cluster, give it `joins = true`. Otherwise check that the disk is mounted. If it is lost, replace \
-             node {node} with a node under another number, or restore a backup if the majority is lost. If the other \
-             nodes were just restored, restore this one from the same backup. If the cluster has never run, start node \
-             {node} once without `bootstrap = false`",
-            directory.display()
-        )));
-    }
-    Ok(())
 }
 
 /// Starts a node with a transport that already has its port.
@@ -149,9 +136,6 @@ fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
         parts.extend(address.map(|address| format!("{protocol} {}", addresses.bind_address(address))));
     }
     log::info!("is starting: {}", parts.join(", "));
-    if addresses.fan_out.is_some() && config.password.is_some() {
-        log::warn!("`fan_out` shows every write to whoever reaches its address, without the password");
-    }
     for warning in &config.warnings {
         log::warn!("{warning}");
     }

@@ -72,6 +72,9 @@ fn kubernetes_example_has_a_service_for_clients_and_protects_its_nodes() {
     assert_eq!(anti_affinity["labelSelector"]["matchLabels"], *labels);
 
     // The password does not guard the port between the nodes.
+    let variable = &pod["containers"][0]["env"][0];
+    assert_eq!(variable["name"].as_str(), Some("RAFTARIUM_TRUSTED_NETWORK"));
+    assert_eq!(variable["value"].as_str(), Some("1"));
     let policy = &of_kind("NetworkPolicy")["spec"];
     assert_eq!(policy["podSelector"]["matchLabels"], *labels);
     for rule in policy["ingress"].as_vec().unwrap() {

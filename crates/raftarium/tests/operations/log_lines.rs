@@ -12,7 +12,8 @@ fn expect(cluster: &Cluster, text: &str) -> usize {
 
 #[test]
 fn lone_node_logs_whom_it_waits_for_and_why() {
-    let mut cluster = Cluster::configured("log-alone", 3, "");
+    let mut cluster = Cluster::start("log-alone", 3);
+    (1..=3).for_each(|node| cluster.kill(node));
     cluster.start_node(1);
     for line in [
         "warning: has not reached node 2 yet: ",

@@ -12,6 +12,7 @@ mod crashes;
 mod deployment;
 #[cfg(unix)]
 mod encryption;
+mod founding;
 #[cfg(unix)]
 mod incidents;
 #[cfg(unix)]

@@ -278,3 +278,38 @@ fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
     fs::write(directory.join("README"), "").unwrap();
     assert_has(&refused_with_status(4, &cluster, 1), &parts);
 }
+
+/// No machine has the address 192.0.2.1, so a node that may listen there fails for that reason.
+#[test]
+fn port_that_the_password_does_not_guard_needs_certificates_or_a_trusted_network() {
+    let cluster = Cluster::configured("unguarded", 1, "password = \"secret\"\n");
+    let cannot_listen = |options: &str, variable: Option<&str>| {
+        let mut command = cluster.command(&format!("node --with-parent -n 1 {options}"));
+        command.envs(variable.map(|value| ("RAFTARIUM_TRUSTED_NETWORK", value)));
+        let ran = CommandOutput::from(command.output().unwrap());
+        ran.err.contains("error: cannot listen on 192.0.2.1")
+    };
+    cluster.edit_config(|text| text.replace("raft = \"127.0.0.1", "raft = \"192.0.2.1"));
+    let ways_out = [
+        "raftarium certs",
+        "--trusted-network",
+        "RAFTARIUM_TRUSTED_NETWORK=1",
+    ];
+    assert_has(&refused(&cluster, 1), &ways_out);
+    assert!(cannot_listen("--trusted-network", None));
+    assert!(cannot_listen("", Some("1")));
+    assert!(!cannot_listen("", Some("0")));
+
+    assert_eq!(cluster.run("certs").status, Some(0));
+    cluster.edit_config(|text| format!("certificates = \"certs\"\n{text}"));
+    assert!(cannot_listen("", None));
+
+    if cfg!(feature = "zeromq") {
+        cluster.edit_config(|text| {
+            let text = text.replace("certificates = \"certs\"", "transport = \"zeromq\"");
+            text.replace("192.0.2.1", "127.0.0.1") + "fan_out = \"192.0.2.1:6001\"\n"
+        });
+        assert_has(&refused(&cluster, 1), &["`fan_out`", "--trusted-network"]);
+        assert!(cannot_listen("--trusted-network", None));
+    }
+}
