@@ -121,6 +121,7 @@ struct Shared<M> {
     /// The protocol's worker, which ends after all others.
     worker: Mutex<Option<Worker>>,
     ended: Arc<OnceLock<Ended>>,
+    shutdown_began: Arc<OnceLock<Clock>>,
     #[cfg(feature = "server")]
     is_deleted: Arc<std::sync::atomic::AtomicBool>,
     tape: Option<Tape>,
@@ -484,6 +485,7 @@ impl<M: StateMachine> Node<M> {
     /// Shuts the node down cleanly: a leader transfers its leadership first, and open commands get two seconds for their
     /// answers. Returns the reason why the node ended.
     pub fn shut_down(&self) -> Ended {
+        self.0.shutdown_began.get_or_init(Clock::now);
         if let Ok(status) = self.status().wait_for(TRANSFER_TIMEOUT)
             && status.role == Role::Leader
             && let Some(next) = successor(&status)
@@ -500,6 +502,12 @@ impl<M: StateMachine> Node<M> {
         self.finish_commands();
         self.wait_for_disk();
         self.kill()
+    }
+
+    /// Returns the time of the first call of [`Node::shut_down`], once there is one.
+    #[cfg(feature = "server")]
+    pub(crate) fn shutdown_began(&self) -> Arc<OnceLock<Clock>> {
+        self.0.shutdown_began.clone()
     }
 
     /// Otherwise the outcome of the open commands would stay unknown.

@@ -47,6 +47,8 @@ pub(crate) struct Core {
     pub(crate) batches: Batches,
     /// The latest [`Proposal::wanted_at`] of a command that was refused, and may be repeated.
     pub(crate) refused_wanted_at: Option<Clock>,
+    /// The term of the latest batch, and the latest [`Proposal::wanted_at`] of a command that was proposed.
+    pub(crate) proposed_wanted_at: (Term, Option<Clock>),
     pub(crate) events: Events,
     pub(crate) backpressure: Backpressure,
     pub(crate) disk_tasks: Tasks<DiskTask>,
@@ -219,6 +221,11 @@ impl Core {
             .batches
             .next(is_batching.then(|| (self.node.commit_index(), self.node.log().last().index)));
         let time_ms = (!batch.is_empty()).then(|| self.stamp_ms()).flatten();
+        let (term, mut latest_wanted_at) = self.proposed_wanted_at;
+        if term != self.node.term() {
+            // The first writes of a pipeline may be lost with the old leader, so the new one must not get the rest.
+            self.refused_wanted_at = self.refused_wanted_at.max(latest_wanted_at);
+        }
         for Proposal {
             ticket,
             command,
@@ -235,6 +242,7 @@ impl Core {
                 self.refuse(*ticket, *wanted_at, RequestError::NotApplied);
                 continue;
             }
+            latest_wanted_at = latest_wanted_at.max(*wanted_at);
             let corrected = time_ms.and_then(|time_ms| with_time(command, time_ms));
             match self.propose(*ticket, corrected.as_ref().unwrap_or(command)) {
                 Ok(Proposed::Forwarded { .. }) => _ = self.forwarded.insert(*ticket, self.node.term()),
@@ -242,6 +250,7 @@ impl Core {
                 Err(error) => self.refuse(*ticket, *wanted_at, propose_error(error)),
             }
         }
+        self.proposed_wanted_at = (self.node.term(), latest_wanted_at);
         if !batch.is_empty() {
             self.batches.proposed(self.node.log().last().index);
         }

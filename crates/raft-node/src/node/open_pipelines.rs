@@ -1,14 +1,12 @@
 //! Counts the pipelines that the server has begun, so that they can end before the node does.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
-use std::sync::{Arc, OnceLock};
-use std::time::Instant;
 
 #[derive(Default)]
 pub(crate) struct OpenPipelines {
     count: AtomicUsize,
     refuses_new: AtomicBool,
-    refuses_since: OnceLock<Instant>,
 }
 
 /// A pipeline that has begun. It ends on drop.
@@ -30,13 +28,7 @@ impl OpenPipelines {
         self.refuses_new.load(SeqCst)
     }
 
-    #[cfg(feature = "server")]
-    pub(crate) fn refuses_since(&self) -> Option<Instant> {
-        self.refuses_since.get().copied()
-    }
-
-    pub(super) fn refuse_new(&self) {
-        self.refuses_since.get_or_init(Instant::now);
+    pub(crate) fn refuse_new(&self) {
         self.refuses_new.store(true, SeqCst);
     }
 

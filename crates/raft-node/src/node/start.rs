@@ -126,6 +126,7 @@ impl<M: StateMachine> Node<M> {
             disk,
             has_disk_tasks: false,
             refused_wanted_at: None,
+            proposed_wanted_at: (Term::ZERO, None),
             machine: machine_tasks,
             transport: transport.clone(),
             storage: storage.clone(),
@@ -205,6 +206,7 @@ impl<M: StateMachine> Node<M> {
             subscriptions,
             worker: Mutex::new(Some(worker)),
             ended,
+            shutdown_began: Arc::default(),
             #[cfg(feature = "server")]
             is_deleted,
             tape,

@@ -33,8 +33,12 @@ impl InMemoryServer {
 
     /// Opens a connection to the Redis port.
     pub(crate) fn connect(&mut self) -> DuplexStream {
+        self.connect_with_buffer(4_096)
+    }
+
+    pub(crate) fn connect_with_buffer(&mut self, bytes: usize) -> DuplexStream {
         while self.tasks.try_join_next().is_some() {}
-        let (client, server) = tokio::io::duplex(4_096);
+        let (client, server) = tokio::io::duplex(bytes);
         let connection = Connection::run(
             server,
             self.requests.clone(),

@@ -29,7 +29,7 @@ use crate::{Node, NodeId, StateMachine};
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant, SystemTime};
 use thiserror::Error;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
@@ -39,6 +39,8 @@ use tokio::sync::watch;
 
 /// After its last answer, the server reads and discards a client's data for at most this long.
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long after the start of a node's shutdown its clients may still get answers. Supervisors kill after 10 s or more.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(6_900);
 /// The time that HTTP connections get for a node's last answers.
 const LAST_RESPONSES_WAIT: Duration = Duration::from_millis(50);
 
@@ -154,6 +156,7 @@ pub struct Server {
     http: Option<SocketAddr>,
     runtime: Option<Runtime>,
     stops: watch::Sender<bool>,
+    shutdown_began: Arc<OnceLock<Instant>>,
 }
 
 impl Server {
@@ -170,8 +173,14 @@ impl Server {
         let addresses = (address(redis.as_ref()), address(http.as_ref()));
         let own = addresses.0.map(|address| (node.id(), address.to_string()));
         settings.redis_addresses.extend(own);
-        runtime.spawn(quota_log::run(node.clone(), feed.gauges.clone()));
-        let (requests, settings) = (Requests::new(node, settings.limit), Arc::new(settings));
+        runtime.spawn(quota_log::run(
+            node.clone(),
+            feed.gauges.clone(),
+            settings.quota_bytes,
+        ));
+        let shutdown_began = node.shutdown_began();
+        let requests = Requests::new(node, settings.limit, feed.gauges.clone());
+        let settings = Arc::new(settings);
         runtime.spawn(requests.clone().maintain(settings.clone()));
         let (clients, stops) = (Arc::new(Clients::new()), requests.stops().clone());
         if let Some(listener) = redis {
@@ -190,6 +199,7 @@ impl Server {
             http: addresses.1,
             runtime: Some(runtime),
             stops,
+            shutdown_began,
         })
     }
 
@@ -200,6 +210,7 @@ impl Server {
             http: None,
             runtime: None,
             stops: watch::Sender::new(false),
+            shutdown_began: node.shutdown_began(),
         };
         let runtime = server.runtime.insert(runtime(1)?);
         if let Some(listener) = listen(settings.http.as_deref(), &settings, runtime)? {
@@ -222,12 +233,13 @@ impl Server {
     }
 
     /// Stops the server after [`Node::shut_down`]. Unlike dropping it, this lets clients get the node's last answers, so
-    /// that they repeat no write that has run. Blocks for up to a second.
+    /// that they repeat no write that has run. Blocks until each pipeline is answered, and at most until seven seconds
+    /// after the call of [`Node::shut_down`].
     pub fn shut_down(self) {
-        let started = Instant::now();
+        let started = *self.shutdown_began.get_or_init(Instant::now);
         self.stops.send_replace(true);
         std::thread::sleep(LAST_RESPONSES_WAIT);
-        while !self.stops.is_closed() && started.elapsed() < DISCARD_TIMEOUT {
+        while !self.stops.is_closed() && started.elapsed() < SHUTDOWN_TIMEOUT {
             std::thread::sleep(Duration::from_millis(1));
         }
     }

@@ -1,11 +1,10 @@
-//! The time limit of the commands that a Redis client sends without waiting for their answers.
+//! Rejects the rest of a pipeline after a command has timed out, or its outcome is unknown.
 //!
-//! Commands run in order. If each one could wait for a leader for five seconds, a pipeline of 1,000 commands
-//! would get its errors after 83 minutes. So once a command has timed out, the commands behind it are rejected.
+//! Commands run in order, so none may run behind a write that could be missing. And if each one could wait for a leader
+//! for five seconds, a pipeline of 1,000 commands would get its errors after 83 minutes.
 
 use crate::RequestError;
 use crate::server::presence::Presence;
-use crate::server::requests::Requests;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
@@ -15,8 +14,8 @@ use tokio::time::Instant;
 pub(super) struct Pipeline {
     limit: Duration,
     presence: Arc<Presence>,
-    /// The error for the remaining commands, after one has timed out or has met the stop of the node.
-    rejection: Option<RequestError>,
+    /// The error for the remaining commands, and the time of the failure that has caused it.
+    rejection: Option<(RequestError, Instant)>,
 }
 
 impl Pipeline {
@@ -28,8 +27,12 @@ impl Pipeline {
         }
     }
 
-    pub(super) const fn has_timed_out(&self) -> bool {
-        !matches!(self.rejection, None | Some(RequestError::Stopping))
+    /// Returns since when commands are rejected, unless that lasts until the node has stopped.
+    pub(super) const fn failed_at(&self) -> Option<Instant> {
+        match self.rejection {
+            None | Some((RequestError::Stopping, _)) => None,
+            Some((_, at)) => Some(at),
+        }
     }
 
     /// Runs a request, unless the commands are being rejected. `request` must do nothing until it is polled.
@@ -37,31 +40,27 @@ impl Pipeline {
         &mut self,
         request: impl Future<Output = Result<T, RequestError>>,
     ) -> Result<T, RequestError> {
-        if let Some(error) = &self.rejection {
+        if let Some((error, _)) = &self.rejection {
             return Err(error.clone());
         }
         let started = Instant::now();
         let answer = request.await;
         self.presence.end_request();
-        if matches!(answer, Err(RequestError::Stopping)) {
-            // The rest of a long pipeline must have its errors before the server ends.
-            self.rejection = Some(RequestError::Stopping);
-        } else if let Err(error) = &answer
-            && started.elapsed() >= self.limit
-        {
-            // A rejected command certainly has no effect, even if the outcome of this one is unknown.
-            let safe = Some(error.clone()).filter(RequestError::is_safe_to_repeat);
-            self.rejection = Some(safe.unwrap_or(RequestError::NoLeader));
-        }
+        let has_timed_out = started.elapsed() >= self.limit;
+        // A rejected command certainly has no effect, even if the outcome of this one is unknown.
+        let rejection = match &answer {
+            Err(RequestError::Stopping | RequestError::Stopped) => Some(RequestError::Stopping),
+            Err(error) if has_timed_out && error.is_safe_to_repeat() => Some(error.clone()),
+            Err(_) if has_timed_out => Some(RequestError::NoLeader),
+            Err(RequestError::Unknown) => Some(RequestError::NotApplied),
+            _ => None,
+        };
+        self.rejection = rejection.map(|error| (error, Instant::now()));
         answer
     }
 
-    /// Ends the rejections, unless the client has sent further commands and there is still no leader. Call it
-    /// before the answers are sent: what arrives after them may be a retry, which must be able to wait.
-    pub(super) async fn resume(&mut self, has_unread: bool, requests: &Requests) {
-        if self.has_timed_out() && (!has_unread || requests.knows_leader().await) {
-            self.rejection = None;
-        }
+    pub(super) fn resume(&mut self) {
+        self.rejection = None;
     }
 }
 

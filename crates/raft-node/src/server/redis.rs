@@ -11,6 +11,7 @@ mod pipeline_end;
 mod read_ahead;
 mod reads;
 mod refusals;
+mod rejections;
 mod scripts;
 mod sentinel;
 mod socket;
@@ -405,13 +406,11 @@ impl Connection {
         }
         self.shared.commands.fetch_add(count as u64, Ordering::Relaxed);
         self.count_memory(socket, self.reads.iter().map(Command::memory_bytes).sum());
-        let has_unread = self.pipeline.has_timed_out() && socket.has_input();
-        self.pipeline.resume(has_unread, &self.requests).await;
+        self.end_rejections(socket).await;
         self.presence.forget_delay_if(|| {
             !self.has_commands(socket) && !self.parser.is_inside_command() && socket.reader.is_drained()
         });
         self.check_pipeline_end(socket, outside_transactions);
-        self.wait_for_next_piece(socket).await;
         if count > 1 {
             // Commands such as `ECHO` never wait, so a long pipeline would keep this thread from other clients.
             yield_now().await;

@@ -146,7 +146,8 @@ impl Requests {
 
     /// Submits encoded writes together, and adds their answers to `answers`. An error is for the writes without one.
     ///
-    /// A write is retried if it certainly had no effect, for example during an election, and no later one may have run.
+    /// A write is retried if it certainly had no effect, for example during an election, no later one may have run, and
+    /// no earlier one may be missing.
     /// A single write that `has_id` is also retried if its outcome is unknown, because it cannot run twice.
     /// Nothing is submitted or retried after the client has left.
     pub(super) async fn submit_all(
@@ -173,7 +174,8 @@ impl Requests {
         self.with_retries(started, has_id, attempt).await
     }
 
-    /// Submits up to `count` writes that have no answer yet. Fails if the last of them can be retried.
+    /// Submits up to `count` writes that have no answer yet. Fails if the last of them can be retried, or if the
+    /// outcome of one is unknown.
     async fn submit_next(
         &self,
         writes: &[Vec<u8>],
@@ -190,16 +192,24 @@ impl Requests {
         let submit = |bytes: &Vec<u8>| self.node.submit_wanted(bytes, wanted_at).into_future();
         let open: Vec<_> = writes.iter().skip(answered).take(count).map(submit).collect();
         let mut failed = Vec::new();
+        let mut may_have_gap = false;
         for answer in open {
             match answer.await {
                 Err(error) if error.is_safe_to_repeat() || has_id && error == RequestError::Unknown => {
                     failed.push(error);
                 }
                 answer => {
+                    may_have_gap |= answer == Err(RequestError::Unknown);
                     let answer = answer.map(|bytes| Reply::decode(&bytes));
                     lock(answers).extend(failed.drain(..).map(Err).chain([answer]));
                 }
             }
+        }
+        if may_have_gap {
+            let mut answers = lock(answers);
+            answers.extend(failed.into_iter().map(Err));
+            answers.resize(writes.len(), Err(RequestError::NotApplied));
+            return Err(RequestError::Unknown);
         }
         failed.into_iter().next().map_or(Ok(()), Err)
     }
@@ -396,6 +406,7 @@ impl Requests {
         }
     }
 
+    #[cfg(feature = "scripts")]
     pub(super) async fn knows_leader(&self) -> bool {
         self.node
             .status()

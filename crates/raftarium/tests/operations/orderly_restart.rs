@@ -184,11 +184,30 @@ fn node_that_is_stopped_answers_the_rest_of_a_long_pipeline_with_errors() {
     assert_eq!(errors.iter().find(|error| !error.starts_with("-TRYAGAIN ")), None);
 }
 
+/// A client library would repeat the whole pipeline if the connection ended before its last reply.
 #[test]
 #[cfg(target_os = "linux")]
-fn large_transactions_or_pipelines_that_follow_each_other_get_no_error_at_a_stop() {
+fn node_that_is_stopped_answers_a_pipeline_that_arrives_for_seconds_and_then_ends_anyway() {
+    let (mut cluster, mut stream) = slow_node("stop-in-slow-pipeline");
+    let increment = encode_resp("INCR x");
+    let (head, tail) = increment.split_at(5);
+    stream.write_all(&[&increment, head].concat()).unwrap();
+    stop_after_first_write(&cluster);
+    cluster.wait_for_log(&[1], "has stopped");
+    thread::sleep(std::time::Duration::from_millis(1_500));
+    stream.write_all(&[tail, &increment, head].concat()).unwrap();
+    let first_word = |line: std::io::Result<String>| line.unwrap().split(' ').next().unwrap().to_owned();
+    let replies: Vec<_> = BufReader::new(stream).lines().map(first_word).collect();
+    assert_eq!(replies, [":1", "-TRYAGAIN", "-TRYAGAIN"]);
+    assert_eq!(cluster.exit_status(1), Some(0));
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn large_transactions_that_follow_each_other_get_no_error_at_a_stop_and_no_pipeline_is_cut() {
     let set = format!("SET x {}", "v".repeat(8_000));
     for (commands, lines_each) in [(vec!["MULTI", &set, "EXEC"], 4), (vec!["INCR x"; 400], 400)] {
+        let is_pipeline = commands[0] != "MULTI";
         let (cluster, stream) = slow_node("stop-in-loop");
         let batch = Vec::from_iter(commands.into_iter().flat_map(encode_resp));
         let lines = thread::scope(|scope| {
@@ -199,10 +218,17 @@ fn large_transactions_or_pipelines_that_follow_each_other_get_no_error_at_a_stop
                 let Some(first) = replies.next() else { break };
                 lines.push(first);
                 lines.extend(replies.by_ref().take(lines_each - 1));
+                if lines[lines.len() - 1].starts_with('-') {
+                    break;
+                }
             }
             lines
         });
-        assert_eq!(lines.iter().find(|line| line.starts_with('-')), None);
+        let mut errors = lines.iter().filter(|line| line.starts_with('-'));
+        assert_eq!(
+            errors.find(|error| !is_pipeline || !error.starts_with("-TRYAGAIN ")),
+            None
+        );
         assert!(
             !lines.is_empty() && lines.len() % lines_each == 0,
             "{} lines",

@@ -7,14 +7,11 @@ use crate::RequestError;
 use crate::server::redis::Connection;
 use crate::server::redis::socket::Socket;
 use std::time::Duration;
-use tokio::time::sleep;
 
 /// A smaller piece is the last of its pipeline. redis-py has the smallest ones.
 const PIECE_BYTES_MIN: usize = 6_000;
 /// How long a busy client may take for its next piece.
 pub(super) const PIECE_WAIT: Duration = Duration::from_millis(250);
-/// By this time in a stop, node-redis has left for the new leader. It would repeat commands whose replies are held back.
-const HOLD_REPLIES_AFTER: Duration = Duration::from_millis(700);
 
 impl Connection {
     /// Call it before each write. It fails if that would be the first of its pipeline, and the node is stopping.
@@ -26,20 +23,6 @@ impl Connection {
             .as_ref()
             .map(drop)
             .ok_or(RequestError::Stopping)
-    }
-
-    /// Late in a stop, holds back the replies to a large piece until the next one is overdue. Otherwise a client that
-    /// sends one long pipeline after the other would never pause.
-    pub(super) async fn wait_for_next_piece<S>(&mut self, socket: &mut Socket<S>) {
-        let stop = self.requests.node().open_pipelines().refuses_since();
-        if stop.is_some_and(|since| since.elapsed() >= HOLD_REPLIES_AFTER)
-            && self.open_pipeline.is_some()
-            && !self.has_commands(socket)
-            && socket.reader.is_drained()
-        {
-            sleep(PIECE_WAIT.saturating_sub(socket.piece.arrived.elapsed())).await;
-            self.check_pipeline_end(socket, usize::MAX);
-        }
     }
 
     /// Ends the pipeline if all its commands have their replies. `last_batch` is the number of commands that have just

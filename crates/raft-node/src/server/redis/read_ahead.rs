@@ -20,9 +20,9 @@ pub(super) const SHARED_BYTES_MAX: usize = 16 << 20;
 /// A client can always have one read of this size, however much the others have.
 const READ_BYTES: u16 = 16 << 10;
 /// A sender that has had to wait for this node fills its packets. After a smaller read, it holds nothing back.
-const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
+pub(super) const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
 /// How long such a sender may take for its next packet, once this node has made room.
-const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
+pub(super) const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
 
 /// The reading half of a client's stream.
 pub(super) struct ReadAhead(Arc<Mutex<State>>);

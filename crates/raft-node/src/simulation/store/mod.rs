@@ -10,6 +10,7 @@ mod given_up;
 mod history;
 mod lifetimes;
 mod packet_loss;
+mod pipelines;
 mod redis;
 #[cfg(feature = "scripts")]
 mod scripts;

@@ -1,0 +1,135 @@
+//! Checks what a pipeline sees when the leader crashes, or its own node stops.
+
+use crate::kv::KeyValue;
+use crate::simulation::random::Random;
+use crate::simulation::store::Cluster;
+use crate::simulation::store::lifetimes::run_quietly;
+use crate::simulation::store::uneven_clocks::roles;
+use raft::{Micros, NodeId};
+use std::cell::Cell;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, DuplexStream, Lines, ReadHalf, WriteHalf};
+use tokio::time::{Instant, sleep};
+
+type Replies = Lines<BufReader<ReadHalf<DuplexStream>>>;
+
+fn connect(cluster: &Cluster, node: NodeId) -> Option<(Replies, WriteHalf<DuplexStream>)> {
+    let stream = (cluster.server(node).running.as_mut()?.server).connect_with_buffer(16 << 10);
+    let (reader, writer) = tokio::io::split(stream);
+    Some((BufReader::new(reader).lines(), writer))
+}
+
+/// Returns the leader, and the follower that will notice its crash first. That one cannot tell what became of its writes.
+async fn leader_and_successor(cluster: &Cluster) -> Option<(NodeId, NodeId)> {
+    let [leader, successor, _] = roles(cluster)?;
+    let reconfigured = (cluster.node(successor)?).reconfigure(|config| {
+        config.election_timeout_min = Micros::from_millis(120);
+        config.election_timeout_max = Micros::from_millis(140);
+    });
+    reconfigured.await.ok()?;
+    // All our transports keep the order of forwarded commands.
+    cluster.network.state().is_direct = true;
+    // The supervisor expects no long pipelines.
+    cluster.server(successor).is_enabled = false;
+    Some((leader, successor))
+}
+
+#[test]
+fn no_write_of_a_pipeline_runs_behind_one_that_the_crash_of_the_leader_has_lost() {
+    const WRITES: usize = 6_000;
+    let unknown = Rc::new(Cell::new(0));
+    for seed in 0..sweep::cases(23) {
+        let unknown = unknown.clone();
+        run_quietly(async move |cluster| {
+            let random = Random::new(seed);
+            let (leader, follower) = leader_and_successor(cluster).await?;
+            let (mut replies, mut writer) = connect(cluster, follower)?;
+            let commands: Vec<_> = (0..WRITES).map(|key| format!("SET key-{key:04} 1\r\n")).collect();
+            let send = async {
+                for piece in commands.chunks(random.pick(&[100, 400, WRITES])) {
+                    writer.write_all(piece.concat().as_bytes()).await.unwrap();
+                    sleep(random.millis(0..=10)).await;
+                }
+            };
+            let receive = async {
+                let crash_at = random.between(1..=1_000);
+                for count in 1..=WRITES as u64 {
+                    let reply = replies.next_line().await.unwrap().unwrap();
+                    unknown.update(|unknown| unknown + u64::from(reply.starts_with("-UNKNOWN")));
+                    if count == crash_at {
+                        cluster.crash(leader);
+                    }
+                }
+            };
+            tokio::join!(send, receive);
+
+            writer.write_all(b"SET retry 1\r\n").await.unwrap();
+            assert_eq!(replies.next_line().await.unwrap()?, "+OK", "seed {seed}");
+            let keys =
+                |store: &KeyValue| Vec::from_iter(store.shared_keys(b"key-", b"").map(|key| key.to_vec()));
+            let keys = cluster.node(follower)?.read(keys).await.ok()?;
+            let last = format!("key-{:04}", keys.len() - 1);
+            assert_eq!(String::from_utf8_lossy(keys.last()?), last, "seed {seed}");
+            Some(())
+        });
+    }
+    assert!(unknown.get() > 0);
+}
+
+/// The client never pauses, so it always seems to be within a pipeline.
+#[test]
+fn busy_connection_works_again_soon_after_the_crash_of_the_leader() {
+    for value_bytes in [10, 8_000] {
+        run_quietly(async move |cluster| {
+            let (leader, follower) = leader_and_successor(cluster).await?;
+            let (mut replies, mut writer) = connect(cluster, follower)?;
+            let command = format!("SET x {}\r\n", "v".repeat(value_bytes));
+            cluster.crash(leader);
+            let send = async {
+                for _ in 0..300 {
+                    writer.write_all(command.as_bytes()).await.unwrap();
+                    sleep(Duration::from_millis(10)).await;
+                }
+            };
+            let receive = async {
+                let mut errors = 0;
+                for _ in 0..300 {
+                    errors += u32::from(replies.next_line().await.unwrap().unwrap() != "+OK");
+                }
+                errors
+            };
+            let ((), errors) = tokio::join!(send, receive);
+            // At most 0.14 s until the follower gives its leader up, and for large commands another second.
+            let errors_max = if value_bytes < 1_000 { 20 } else { 120 };
+            assert!((1..=errors_max).contains(&errors), "{errors} errors");
+            Some(())
+        });
+    }
+}
+
+/// A client with a short timeout would repeat writes whose replies are held back.
+#[test]
+fn node_that_is_stopping_sends_replies_as_soon_as_their_writes_are_committed() {
+    run_quietly(async |cluster| {
+        let [_, follower, _] = roles(cluster)?;
+        let (mut replies, mut writer) = connect(cluster, follower)?;
+        let pipeline = "INCR x\r\n".repeat(30) + &format!("SET y {}\r\n", "v".repeat(7_000));
+        let stop = Instant::now();
+        while stop.elapsed() < Duration::from_millis(1_400) {
+            let sent = Instant::now();
+            writer.write_all(pipeline.as_bytes()).await.unwrap();
+            for _ in 0..30 {
+                assert!(replies.next_line().await.unwrap()?.starts_with(':'));
+            }
+            assert_eq!(replies.next_line().await.unwrap()?, "+OK");
+            assert!(
+                sent.elapsed() < Duration::from_millis(100),
+                "{:?}",
+                sent.elapsed()
+            );
+            cluster.node(follower)?.open_pipelines().refuse_new();
+        }
+        Some(())
+    });
+}
