@@ -337,6 +337,12 @@ impl Spec {
         matches!(self.run, Run::Write(_))
     }
 
+    /// Returns whether the command only deletes keys, and so works in a store that is full.
+    #[must_use]
+    pub const fn only_deletes(&self) -> bool {
+        matches!(self.growth, Growth::Frees)
+    }
+
     /// Checks the number of arguments, not counting the name.
     pub(crate) fn check(&self, arguments: usize) -> Result<(), CommandError> {
         let given = i64::try_from(arguments).unwrap_or(i64::MAX).saturating_add(1);

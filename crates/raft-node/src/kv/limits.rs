@@ -106,7 +106,7 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
 }
 
 fn only_deletes(request: &Request<'_>) -> bool {
-    let deletes = |words: &Vec<&[u8]>| Spec::of(words).is_some_and(|spec| spec.growth == Growth::Frees);
+    let deletes = |words: &Vec<&[u8]>| Spec::of(words).is_some_and(Spec::only_deletes);
     match request {
         Request::Run(words) => deletes(words),
         Request::Transaction { commands, .. } => commands.iter().all(deletes),

@@ -26,6 +26,18 @@ impl KeyValue {
         ))
     }
 
+    /// Returns the error for a request with this id, unless it has run: a client that repeats it must get its reply.
+    #[cfg(feature = "server")]
+    pub(crate) fn refuse_new_id(&self, id: &[u8]) -> Option<Reply> {
+        let refusal = || {
+            Reply::Error(format!(
+                "OOM the store is too far above its quota to keep another id, but takes deletes without one {}",
+                quota_advice(self.bytes(), self.id_bytes(), self.quota())
+            ))
+        };
+        self.replies.get(id, self.time_ms).is_none().then(refusal)
+    }
+
     /// Returns the part of [`KeyValue::bytes`] that request ids and their replies take.
     pub(crate) const fn id_bytes(&self) -> u64 {
         self.replies.bytes()
@@ -38,6 +50,16 @@ impl KeyValue {
             .into_iter()
             .chain(self.replies.next_expiry())
             .min()
+    }
+}
+
+#[cfg(feature = "server")]
+impl super::Gauges {
+    /// Returns whether the quota lets a request pass, although the store is more than an eighth above it.
+    pub(crate) fn passes_far_above_quota(&self, request: &Request<'_>) -> bool {
+        let quota = self.quota_bytes.load(Ordering::Relaxed);
+        let excess = self.bytes.load(Ordering::Relaxed).saturating_sub(quota);
+        excess > quota / 8 && limits::growth(request) == 0
     }
 }
 

@@ -19,7 +19,7 @@ pub(crate) struct InMemoryServer {
 
 impl InMemoryServer {
     pub(crate) fn start(node: Node<KeyValue>, settings: Settings) -> Self {
-        let requests = Requests::new(node, settings.limit);
+        let requests = Requests::new(node, settings.limit, Arc::default());
         let settings = Arc::new(settings);
         let mut tasks = JoinSet::new();
         tasks.spawn(requests.clone().maintain(settings.clone()));

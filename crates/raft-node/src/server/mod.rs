@@ -3,6 +3,7 @@
 
 mod clients;
 mod connection_commands;
+mod default_quota;
 mod dropped_writes;
 mod feed;
 mod freezes;
@@ -76,6 +77,8 @@ pub struct Settings {
     pub compare_every: Duration,
     /// The limit for [`KeyValue::bytes`]. The leader writes its setting to the log, and all nodes apply that.
     /// It needs [`Options::version`](crate::Options::version) set to [`kv::VERSION`](crate::kv::VERSION).
+    ///
+    /// Default: a quarter of the least of the machine's RAM, the cgroup's limit and the process's, and at most 8 GiB.
     pub quota_bytes: u64,
     /// The memory for the commands and replies of all Redis clients together. Above it, the client that holds
     /// the most is disconnected.
@@ -97,7 +100,7 @@ impl Default for Settings {
             tls: None,
             certificate_end: None,
             compare_every: Duration::from_secs(10),
-            quota_bytes: crate::kv::DEFAULT_QUOTA_BYTES,
+            quota_bytes: default_quota::default_quota_bytes(),
             redis_memory_bytes: 128 << 20,
             faults: false,
         }

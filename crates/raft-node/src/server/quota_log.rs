@@ -42,16 +42,25 @@ impl Refusals {
     }
 }
 
-pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>) {
+pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>, own_quota: u64) {
     let Ok(status) = node.status().await else { return };
     let mut refusals = Refusals {
         // A node that starts applies its log again, with the refusals of the past.
         seen_index: status.last.index.0,
         quiet_checks: None,
     };
+    let mut has_warned_of_size = false;
     loop {
         tokio::time::sleep(CHECK_EVERY).await;
         let (bytes, quota) = (gauges.bytes.load(Relaxed), gauges.quota_bytes.load(Relaxed));
+        if bytes > own_quota && !std::mem::replace(&mut has_warned_of_size, true) {
+            log::warn!(
+                "has a store of {} MiB, and a quota of {} MiB, above which only reads and deletes work: delete keys, or \
+                 set `quota_mib` (in a program, `Settings::quota_bytes`) on all nodes, to at most half of their memory",
+                bytes.div_ceil(1 << 20),
+                own_quota >> 20
+            );
+        }
         match refusals.check(
             gauges.refused_index.load(Relaxed),
             gauges.accepted_index.load(Relaxed),

@@ -1,7 +1,7 @@
 //! Requests to the store. They are retried if that is safe.
 
 use crate::clock::SETTLE_TIMEOUT;
-use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
+use crate::kv::{Gauges, KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::mutex::lock;
 use crate::server::Settings;
 use crate::server::dropped_writes::DroppedWrites;
@@ -47,6 +47,7 @@ pub(super) fn read_only_error(error: RequestError) -> RequestError {
 pub(super) struct Requests {
     node: Node<KeyValue>,
     limit: Duration,
+    gauges: Arc<Gauges>,
     data_differs: Arc<AtomicBool>,
     /// The node has applied all that was committed before its start.
     has_caught_up: Arc<AtomicBool>,
@@ -61,11 +62,12 @@ pub(super) struct Requests {
 pub(super) type Answers = Mutex<Vec<Result<Reply, RequestError>>>;
 
 impl Requests {
-    pub(super) fn new(node: Node<KeyValue>, limit: Duration) -> Self {
+    pub(super) fn new(node: Node<KeyValue>, limit: Duration, gauges: Arc<Gauges>) -> Self {
         Self {
             freezes: Arc::new(Freezes::new(node.members().host.clone())),
             node,
             limit,
+            gauges,
             data_differs: Arc::default(),
             has_caught_up: Arc::default(),
             turns: Arc::default(),
@@ -138,10 +140,24 @@ impl Requests {
         request: &Request<'_>,
         client: &Presence,
     ) -> Result<Reply, RequestError> {
+        if let Some(refusal) = self.refuse_new_id(request).await? {
+            return Ok(refusal);
+        }
         let (answers, has_id) = (Answers::default(), matches!(request, Request::Once { .. }));
         self.submit_all(&[request.encode()], has_id, client, &answers)
             .await?;
         lock(&answers).pop().unwrap_or(Err(RequestError::Unknown))
+    }
+
+    /// A full store takes deletes with an id, and keeps each id. So the server has to limit them.
+    async fn refuse_new_id(&self, request: &Request<'_>) -> Result<Option<Reply>, RequestError> {
+        match request {
+            Request::Once { id, .. } if self.gauges.passes_far_above_quota(request) => {
+                let id = id.to_vec();
+                self.read(move |store| store.refuse_new_id(&id)).await
+            }
+            _ => Ok(None),
+        }
     }
 
     /// Submits encoded writes together, and adds their answers to `answers`. An error is for the writes without one.

@@ -26,6 +26,7 @@ mod orderly_restart;
 mod outage;
 #[cfg(unix)]
 mod page;
+mod quota;
 #[cfg(all(unix, feature = "scripts"))]
 mod recipes;
 mod recovery;

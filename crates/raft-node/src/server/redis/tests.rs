@@ -118,7 +118,7 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
         limit: Duration::from_secs(60),
         ..Settings::default()
     });
-    let requests = Requests::new(node(), settings.limit);
+    let requests = Requests::new(node(), settings.limit, Arc::default());
     let shared = Shared::new(&settings, &requests, false);
     let send = |commands: String| {
         let (mut client, server) = tokio::io::duplex(1 << 20);
@@ -178,7 +178,7 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
 #[tokio::test]
 async fn writes_that_have_arrived_run_as_one_batch() {
     let settings = Arc::new(Settings::default());
-    let requests = Requests::new(node(), settings.limit);
+    let requests = Requests::new(node(), settings.limit, Arc::default());
     let shared = Shared::new(&settings, &requests, false);
     let (mut client, server) = tokio::io::duplex(1 << 20);
     let writes = format!("SET a {}\n", "x".repeat(1_000)).repeat(200);

@@ -99,7 +99,12 @@ impl Workload for Store {
     }
 
     fn serve(node: &Node<KeyValue>) -> InMemoryServer {
-        InMemoryServer::start(node.clone(), Settings::default())
+        let settings = Settings {
+            // The default depends on the machine.
+            quota_bytes: kv::DEFAULT_QUOTA_BYTES,
+            ..Settings::default()
+        };
+        InMemoryServer::start(node.clone(), settings)
     }
 
     fn start_clients(cluster: &Rc<Cluster>) {

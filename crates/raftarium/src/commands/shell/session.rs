@@ -62,10 +62,27 @@ impl Session {
     /// Sends a command to the current node, and returns the answer. If this node cannot answer, tries the
     /// others one by one, except in a transaction.
     pub(super) fn ask(&mut self, words: &[Vec<u8>]) -> Result<Value, Error> {
+        let has_id = kv::find(&words[0]).is_some_and(kv::Spec::writes) && !self.in_transaction;
+        let answer = self.ask_any_node(words, has_id)?;
+        let is_full = matches!(&answer, Value::ServerError(error) if error.code() == "OOM");
+        if has_id && is_full && kv::find(&words[0]).is_some_and(kv::Spec::only_deletes) {
+            // A store far above its quota keeps no further id. Without one, the delete must not be repeated.
+            let answer = self.send(Cmd::new().arg(words));
+            return answer.map_err(|problem| {
+                self.connection = None;
+                Error::Node(format!(
+                    "node {}: {problem}; it is unknown whether the command has run",
+                    self.node()
+                ))
+            });
+        }
+        Ok(answer)
+    }
+
+    fn ask_any_node(&mut self, words: &[Vec<u8>], has_id: bool) -> Result<Value, Error> {
         let name = words[0].to_ascii_uppercase();
         let mut command = Cmd::new();
-        let writes = kv::find(&name).is_some_and(kv::Spec::writes);
-        if writes && !self.in_transaction {
+        if has_id {
             // A write with an id runs only once, even if it is sent several times.
             self.writes += 1;
             let id = format!("shell-{}-{}-{}", std::process::id(), self.started, self.writes);
