@@ -1257,8 +1257,7 @@ const AREAS: Record<string, Checks> = {
 const OTHER_PAGES: Record<string, Checks> = {
   "first visit": {
     "next-sentence previous-sentence try-stop try-repair try-split try-heal door": async ({ user, lab, page }) => {
-      await page.goto("./");
-      await expect(lab.nodes().first()).toBeVisible();
+      await lab.arrive();
       await page.keyboard.press(" ");
       await user.press("next-sentence");
       await shows(page, "[data-at-start]", 0);

@@ -27,8 +27,7 @@ const controls = (lab: Lab, within = "body") =>
 for (const [width, height] of [[1280, 720], [390, 844]] as const)
   test(`a newcomer sees a centred ring, two controls and one strong button: ${width}x${height}`, daily(width === 1280), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
-    await page.goto("./");
-    await expect(lab.nodes().first()).toBeVisible();
+    await lab.arrive();
     expect.soft(await controls(lab, BELOW_HEADER)).toEqual(["Pause", "Next"]);
     const discs = await page.locator("[data-disc]").evaluateAll((all) => all.map((disc) => disc.getBoundingClientRect()).map(({ x, width }) => x + width / 2));
     expect(discs.reduce((sum, x) => sum + x) / 5, "the middle of the ring").toBeCloseTo(width / 2, 0);
@@ -51,8 +50,7 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
   });
 
 test("the page shows every fault to a visitor who only watches, and ends with a way on", async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
+  await lab.arrive();
   await expect(lab.command("try-stop")).toHaveCount(0);
   await lab.faster(3);
   await expect(page.locator('[data-node][data-role="leader"][data-state="running"]')).toHaveCount(2, { timeout: 60_000 });
@@ -65,8 +63,7 @@ test("the page shows every fault to a visitor who only watches, and ends with a 
 
 for (const [language, names] of [["en", "Elect Write Fail Split Heal"], ["de", "Wahl Schreiben Ausfall Trennung Heilung"]] as const)
   test(`the right arrow goes through the five stages, and fills their bars: ${language}`, daily(language === "en"), async ({ lab, page }) => {
-    await page.goto(`./?lang=${language}`);
-    await expect(lab.nodes().first()).toBeVisible();
+    await lab.arrive(`?lang=${language}`);
     await lab.pause();
     const stages = page.locator(".opening-stages").getByRole("listitem");
     await expect(stages).toHaveText(names.split(" "));
@@ -83,8 +80,7 @@ for (const [language, names] of [["en", "Elect Write Fail Split Heal"], ["de", "
 
 // In Firefox, Playwright cannot send the second click of a double click.
 test("Back goes to the sentence before, and one quick Next too many does nothing @chromium", async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
+  await lab.arrive();
   await lab.skipToSentence("copies x=5");
   await lab.command("previous-sentence").click();
   await expect(page.locator(".caption-says")).toContainText("sends x=5");
@@ -130,8 +126,7 @@ test("all controls appear on request and stay, but not after the first action", 
 });
 
 test("a visitor who only watched sees the opening again", long, async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
+  await lab.arrive();
   // The next visit keeps the speed.
   await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
@@ -179,8 +174,7 @@ test("the command field shows a long command, takes x=5, and leaves the status u
 });
 
 test("Enter alone leads from the first sentence to the ending, with each invitation once", async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
+  await lab.arrive();
   await lab.command("next-sentence").focus();
   const pressed = [];
   while ((await page.locator("[data-ending]").count()) === 0) {

@@ -31,7 +31,7 @@ const IN_SETTINGS = ["more-nodes", "fewer-nodes"];
 export class Lab {
   constructor(readonly page: Page) {}
 
-  /** Opens the page as a returning visitor and waits for the stage. For a first visit, go to "./". */
+  /** Opens the page as a returning visitor and waits for the stage. */
   async open({ seed, nodes, speed, theme }: OpenOptions = {}): Promise<this> {
     if (theme) await remember(this.page, "raftarium.theme", theme);
     await remember(this.page, "raftarium.newcomer", "no");
@@ -43,6 +43,12 @@ export class Lab {
     await this.page.goto(text ? `./?${text}` : "./");
     await expect(this.nodes().first()).toBeVisible();
     return this;
+  }
+
+  /** Opens the opening at its first sentence. An assertion would move the clock for as long as the program loads. */
+  async arrive(query = ""): Promise<void> {
+    await this.page.goto(`./${query}`);
+    await this.node("E").waitFor();
   }
 
   nodes(): Locator {

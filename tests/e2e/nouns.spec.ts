@@ -2,8 +2,7 @@
 import { expect, long, test } from "./lab.ts";
 
 test("a caption's node and command have the colours of their objects, mark them, and are copied as plain text", async ({ lab, page }) => {
-  await page.goto("./");
-  await expect(lab.nodes().first()).toBeVisible();
+  await lab.arrive();
   await lab.skipToSentence("copies x=5");
   const [says, node, command] = [".caption-says", ".caption-says .noun-node", ".caption-says .noun-command"].map((selector) => page.locator(selector));
   const style = (selector: string, name: string) => page.locator(selector).first().evaluate((one, name) => getComputedStyle(one).getPropertyValue(name), name);

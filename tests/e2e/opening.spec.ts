@@ -5,13 +5,8 @@ import { settle } from "./waits.ts";
 const caption = (lab: Lab) => lab.page.locator("[data-caption]");
 const opening = (lab: Lab) => lab.page.locator(".app[data-newcomer]");
 
-async function arrive(lab: Lab): Promise<void> {
-  await lab.page.goto("./");
-  await expect(lab.nodes()).toHaveCount(5);
-}
-
 test("the opening goes on after the tour, the lab, another tab and a reload", async ({ lab, page }) => {
-  await arrive(lab);
+  await lab.arrive();
   await expect(page).toHaveURL(/#opening$/);
   await lab.skipToInvitation();
   await lab.node("B").click();
@@ -43,7 +38,7 @@ for (const [width, height] of [[390, 664], [1366, 650], [844, 390], [1920, 1080]
   test(`after an early click the opening goes on, and its buttons stay in place: ${width}x${height}`, daily(width === 390 || width === 1366), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ reducedMotion: "reduce" });
-    await arrive(lab);
+    await lab.arrive();
     const places = () =>
       page.locator(".opening-controls > *").evaluateAll((controls) =>
         controls.map((control) => {
@@ -71,7 +66,7 @@ for (const [width, height] of [[390, 664], [1366, 650], [844, 390], [1920, 1080]
 for (const [width, height] of [[1366, 650], [390, 664], [667, 375], [844, 390], [1024, 487], [320, 568]] as const)
   test(`a pointer that stays on Next reaches every invitation: ${width}x${height}`, daily(width === 1366 || width === 390), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
-    await arrive(lab);
+    await lab.arrive();
     await lab.pause();
     await lab.command("next-sentence").scrollIntoViewIfNeeded();
     const box = (await lab.command("next-sentence").boundingBox())!;
@@ -91,7 +86,7 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const)
   test(`two leaders stand on neutral sides, beside 15 large cells and one row of controls: ${width}x${height}`, async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ reducedMotion: "reduce" });
-    await arrive(lab);
+    await lab.arrive();
     await lab.skipTo(lab.command("try-heal"));
     expect(await lab.inRole("leader")).toHaveLength(2);
     const boxes = (selector: string) => page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
@@ -117,7 +112,7 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const)
   });
 
 test("a cut link starts the client, whose writes turn the large cells into tiles once", async ({ lab, page }) => {
-  await arrive(lab);
+  await lab.arrive();
   await lab.skipToInvitation();
   await lab.clickLink("A-C");
   await lab.command("play").click();
@@ -136,7 +131,7 @@ test("a cut link starts the client, whose writes turn the large cells into tiles
 
 // In Firefox, Playwright cannot send the second click of a double click.
 test("a double click on an invitation does not press Next, which takes its place @chromium", async ({ lab, page }) => {
-  await arrive(lab);
+  await lab.arrive();
   const box = (await lab.command("next-sentence").boundingBox())!;
   await lab.skipToInvitation();
   await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
@@ -150,7 +145,7 @@ test("a double click on an invitation does not press Next, which takes its place
 for (const reducedMotion of ["no-preference", "reduce"] as const)
   test(`the tooltip of a link goes when the ring moves away from a resting pointer: ${reducedMotion}`, async ({ lab, page }) => {
     await page.emulateMedia({ reducedMotion });
-    await arrive(lab);
+    await lab.arrive();
     const link = (await lab.link("B-C").locator(".line").first().boundingBox())!;
     await page.mouse.move(link.x + link.width / 2, link.y + link.height / 2);
     await expect(page.locator("[data-hint]")).toHaveText(/Click to cut B.–.C/);
@@ -175,7 +170,7 @@ test("the logo leads to the opening from a run of one's own, which is kept", lon
 });
 
 test("after Next, a sentence waits for its reader, until they act", long, async ({ lab }) => {
-  await arrive(lab);
+  await lab.arrive();
   await lab.command("next-sentence").click();
   await lab.expectPaused();
   await expect(caption(lab)).toContainText("A asks the others");
@@ -185,7 +180,7 @@ test("after Next, a sentence waits for its reader, until they act", long, async 
 });
 
 test("a cut between followers says why nothing changes, and offers the leader's links", long, async ({ lab, page }) => {
-  await arrive(lab);
+  await lab.arrive();
   await lab.skipToInvitation();
   await lab.clickLink("B-E");
   await expect(caption(lab)).toContainText("followers talk only to the leader");
