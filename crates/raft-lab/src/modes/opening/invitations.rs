@@ -5,6 +5,7 @@
 use crate::conditions::past_actions;
 use crate::modes::faults::{Patience, Undo, event_time, has_recovered, is_unharmed};
 use crate::modes::opening::stages::{Stage, Stages};
+use crate::modes::opening::step::elected_at;
 use crate::modes::opening::texts;
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, WITHOUT_LEADER, is_write};
 use crate::topology::islands::is_replicating;
@@ -58,13 +59,15 @@ impl Invitation {
     /// Returns `true` once the page accepts in the visitor's place. Who has stopped most nodes is left to restart them.
     pub(super) fn is_overdue(&self, run: &Run) -> bool {
         let cluster = run.cluster();
-        event_time(cluster) >= told_at(run).plus(INVITATION_STANDS)
-            && match self {
-                Self::StopLeader(_) | Self::SplitNetwork => true,
-                Self::Heal | Self::Repair(_) => {
-                    !Voters::of(cluster).are_too_few() && has_shown_its_cost(run, Patience::PAGE)
-                }
+        let last_action = past_actions(run).last().map(|last| last.stamp.at);
+        let since = told_at(run).max(last_action.unwrap_or_default());
+        let is_late = event_time(cluster) >= since.plus(INVITATION_STANDS);
+        match self {
+            Self::StopLeader(_) | Self::SplitNetwork => is_late,
+            Self::Heal | Self::Repair(_) => {
+                is_late && !Voters::of(cluster).are_too_few() && has_shown_its_cost(run, Patience::PAGE)
             }
+        }
     }
 }
 
@@ -82,9 +85,7 @@ fn told_at(run: &Run) -> Instant {
     let acted = (past_actions(run).last())
         .filter(|last| !matches!(last.action, Action::Submit { .. }))
         .map(|last| last.stamp.at.plus(NEWS_STANDS));
-    let elected = (run.timeline().reigns.iter())
-        .rfind(|reign| reign.from <= cluster.now())
-        .map(|reign| reign.from.plus(NEWS_STANDS));
+    let elected = elected_at(run).map(|at| at.plus(NEWS_STANDS));
     let confirmed = writes::named(cluster).filter_map(|write| match write.state {
         SubmissionState::Done { at, .. } => Some(*at),
         _ => None,

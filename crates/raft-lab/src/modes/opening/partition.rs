@@ -1,6 +1,7 @@
 //! The sentences of the stages *Split* and *Heal*. They go on for as long as only their own actions follow the split.
 
 use crate::conditions::past_actions;
+use crate::modes::faults::has_led;
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, confirmed_at, is_write};
 use crate::topology::running::runs;
@@ -12,7 +13,9 @@ pub(super) fn step(run: &Run) -> Option<Step> {
     let split = past
         .iter()
         .rposition(|done| done.action == Action::SplitClients)?;
-    if cluster.is_writing() || !is_only_news(cluster, past[split].stamp.at) {
+    // Votes that were on their way can elect a leader on the small side. The story tells that.
+    let is_leader_cut_off = cluster.node_ids().any(|node| has_led(node, &past[split], run));
+    if !is_leader_cut_off || cluster.is_writing() || !is_only_news(cluster, past[split].stamp.at) {
         return None;
     }
     let Some((small, later)) = past[split + 1..].split_first() else {

@@ -4,7 +4,7 @@ use crate::conditions::past_actions;
 use crate::modes::opening::{failover, partition, teaching};
 use crate::story::entry::short_content;
 use crate::topology::running::{Voters, runs};
-use raft_sim::{Action, Cluster, EntryView, Index, NodeId, Observed, Role, Run, Term};
+use raft_sim::{Action, Cluster, EntryView, Index, Instant, NodeId, Observed, Role, Run, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
@@ -46,14 +46,24 @@ pub(super) enum Step {
 
 impl Step {
     pub(super) fn of(run: &Run) -> Option<Self> {
-        if Voters::of(run.cluster()).are_too_few() {
-            let is_after_stop = matches!(past_actions(run).last()?.action, Action::Stop { .. });
-            return is_after_stop.then_some(Self::TooFew);
+        let voters = Voters::of(run.cluster());
+        if voters.are_too_few() {
+            let last = past_actions(run).last()?;
+            let is_first_too_many =
+                matches!(last.action, Action::Stop { .. }) && voters.running + 1 == voters.majority;
+            // Votes that were on their way can still elect a leader.
+            return (is_first_too_many && elected_at(run) <= Some(last.stamp.at)).then_some(Self::TooFew);
         }
         teaching::step(run)
             .or_else(|| failover::step(run))
             .or_else(|| partition::step(run))
     }
+}
+
+/// Returns the time of the latest election so far.
+pub(super) fn elected_at(run: &Run) -> Option<Instant> {
+    let mut starts = run.timeline().reigns.iter().map(|reign| reign.from);
+    starts.rfind(|start| *start <= run.cluster().now())
 }
 
 /// Returns the running nodes that have this role.

@@ -103,14 +103,17 @@ fn several_leaders(cluster: &Cluster, leader: NodeId, older: &[NodeId]) -> Optio
     })
 }
 
-/// Returns the last write in a replaced leader's log that no leader has committed.
+/// Returns the last write in a replaced leader's log of which no leader has committed a copy from that log.
 fn doomed_write(cluster: &Cluster, leader: NodeId) -> Option<EntryView> {
     let status = cluster.node(leader)?.status;
     let open =
         (status.commit.0 + 1..=status.last.index.0).filter_map(|index| cluster.entry(leader, Index(index)));
     let is_write =
         |entry: &EntryView| !is_bookkeeping(entry) && !matches!(entry.text, EntryText::Configuration(_));
-    (open.rev()).find(|entry| !entry.committed_by_leader && is_write(entry))
+    let (committed, dashed): (Vec<_>, Vec<_>) =
+        open.filter(is_write).partition(|entry| entry.committed_by_leader);
+    let is_retry = |entry: &EntryView| committed.iter().any(|first| first.text == entry.text);
+    dashed.into_iter().rfind(|entry| !is_retry(entry))
 }
 
 /// Returns the members that lack committed entries, and cannot get them from the leader.

@@ -39,6 +39,8 @@ impl Repeats {
     pub(super) fn has_told(&self, top: &LineContent) -> bool {
         let mut now = self.clone();
         now.follow(top.marked.clone());
-        now.told.iter().all(|[_, why]| *why == top.marked[1])
+        now.told
+            .iter()
+            .all(|[_, why]| why.as_str().starts_with(top.marked[1].as_str()))
     }
 }

@@ -9,9 +9,14 @@ use crate::story::tests::judge::tally::Tally;
 use raft_sim::raft::random::mix;
 
 const VISITS: u64 = 1_000;
+/// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
+/// a fourth stop, and a leader that is elected after the third stop, after the first write, or after a split.
+const RARE_VISITS: [u64; 7] = [100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942];
 const GESTURES_MAX: u64 = 5;
 /// Six minutes after the last gesture.
 const FRAMES_MAX: u32 = 3_600;
+/// Without a majority, the page waits for the visitor. All has been told after 30 seconds.
+const WAIT_FRAMES: u32 = 300;
 
 struct Visit {
     lab: Lab,
@@ -58,6 +63,14 @@ impl Visit {
         }
     }
 
+    fn has_majority(&self) -> bool {
+        NODES
+            .iter()
+            .filter(|node| runs(self.lab.cluster(), **node))
+            .count()
+            >= 3
+    }
+
     /// Returns `true` if the visit has reached the ending.
     fn play(&mut self) -> bool {
         let mut pause_max = 1_100;
@@ -66,9 +79,12 @@ impl Visit {
             self.gesture();
             pause_max = [15, 100, 400][usize::try_from(self.below(3)).unwrap()];
         }
-        for _ in 0..FRAMES_MAX {
+        for number in 0..FRAMES_MAX {
             if has_ended(&self.lab) {
                 return true;
+            }
+            if number > WAIT_FRAMES && !self.accepts && !self.has_majority() {
+                break;
             }
             self.frame();
         }
@@ -81,7 +97,7 @@ fn any_clicks_get_true_captions_and_lead_to_the_ending() {
     let only = number_in("RAFTARIUM_VISIT");
     let first = number_in("RAFTARIUM_FIRST_VISIT").unwrap_or(0);
     let seeds: Vec<_> = only.map_or_else(
-        || sweep::sample(first..first + VISITS).collect(),
+        || sweep::sample(first..first + VISITS).chain(RARE_VISITS).collect(),
         |seed| vec![seed],
     );
     let mut tally = Tally::default();
@@ -96,12 +112,7 @@ fn any_clicks_get_true_captions_and_lead_to_the_ending() {
         };
         if visit.play() {
             endings += 1;
-        } else if NODES
-            .iter()
-            .filter(|node| runs(visit.lab.cluster(), **node))
-            .count()
-            >= 3
-        {
+        } else if visit.has_majority() {
             visit
                 .audience
                 .findings
