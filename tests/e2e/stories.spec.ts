@@ -88,7 +88,7 @@ for (const [number, { width, height, language }] of CASES.entries())
 
 test("a leader that will not go is told, and one button cures it", long, async ({ lab, page }) => {
   await lab.open();
-  await lab.stepUntil('[data-log="A"] [data-index="2"][data-status="known"]');
+  await lab.stepUntil('[data-log="A"] [data-index="1"][data-status="known"]');
   await lab.faster(2);
   await lab.node("E").click();
   for (const link of ["A-C", "A-D"]) await lab.clickLink(link);
