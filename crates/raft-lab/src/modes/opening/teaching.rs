@@ -6,7 +6,7 @@
 use crate::conditions::past_actions;
 use crate::conditions::variant::without_choice;
 use crate::modes::faults::is_unharmed;
-use crate::modes::opening::step::{Step, elected_at, entry_with, with_role};
+use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, FIRST, is_write};
 use crate::topology::reach::Reach;
 use raft_sim::{Action, Cluster, Event, EventKind, NodeId, Observed, Record, Role, Run, Running, Stamped};
@@ -111,17 +111,17 @@ fn state(run: &Run) -> Option<Step> {
 fn write_state(run: &Run, leader: NodeId) -> Option<Step> {
     let cluster = run.cluster();
     let write = writes::find(cluster, FIRST)?;
+    // A click on the client can overtake the first election, which the story then tells.
+    if write.since < run.timeline().reigns.first()?.from {
+        return None;
+    }
     // After the answer, the cost of a fault is the greater news.
     let is_only_news = is_write(&past_actions(run).last()?.action, FIRST) && is_unharmed(cluster);
     if write.state.is_settled() && !is_only_news {
         return None;
     }
     match entry_with(cluster, leader, "x=5") {
-        None => {
-            let has_chosen_leader =
-                write.node == leader && write.attempts == 1 && elected_at(run)? <= write.since;
-            has_chosen_leader.then_some(Step::Writing(leader))
-        }
+        None => (write.node == leader && write.attempts == 1).then_some(Step::Writing(leader)),
         Some(entry) if entry.committed => Some(Step::Committed),
         Some(entry) => (entry.id.term == cluster.node(leader)?.status.term).then_some(Step::Copying(leader)),
     }

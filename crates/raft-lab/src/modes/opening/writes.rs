@@ -17,6 +17,8 @@ pub(super) const ON_LARGE_SIDE: &str = "set x 8";
 /// Leaves time for some rounds of heartbeats. With this value, the acknowledgements of the first write arrive one by one,
 /// and each later election that a watcher sees has one candidate.
 const FIRST_AFTER_ELECTION: Micros = Micros::from_millis(250);
+/// Without a write, a follower behind a cut link stays up to date, and takes over when its timer runs out.
+const FIRST_WITH_CUT_LINK: Micros = Micros::from_millis(60);
 /// A write waits until the last action has been told. A follower behind a cut link times out much later.
 const ACTION_STANDS: Micros = Micros::from_millis(10);
 
@@ -54,10 +56,15 @@ fn first(run: &Run) -> Option<Action> {
     if was_sent(run, FIRST) || !is_told(run) || is_waiting(cluster) || is_replicating(cluster) {
         return None;
     }
-    let leader = (cluster.leader()).filter(|leader| Reach::of(cluster).has_majority(cluster, *leader))?;
+    let reach = Reach::of(cluster);
+    let leader = (cluster.leader()).filter(|leader| reach.has_majority(cluster, *leader))?;
     let reigns = &run.timeline().reigns;
     let is_only_leader = reigns.iter().filter(|reign| reign.to.is_none()).count() == 1;
-    let is_due = event_time(cluster) >= reigns.last()?.from.plus(FIRST_AFTER_ELECTION);
+    let wait = match reach.has_cuts() {
+        true => FIRST_WITH_CUT_LINK,
+        false => FIRST_AFTER_ELECTION,
+    };
+    let is_due = event_time(cluster) >= reigns.last()?.from.plus(wait);
     (is_only_leader && is_due).then(|| submit(leader, FIRST))
 }
 

@@ -19,6 +19,8 @@ const SENTENCES: [&str; 7] = [
     "It now survives",
 ];
 const CLIENT_SENTENCE: usize = 5;
+/// A cut link of the first leader, and a write that overtakes its election.
+const RARE_VISITS: [u64; 3] = [103, 118, 111];
 /// Three minutes.
 const FRAMES_MAX: u32 = 1_800;
 
@@ -109,6 +111,7 @@ fn opening_goes_on_after_any_early_click() {
     let seeds: Vec<_> = match only {
         Some(seed) => vec![seed],
         None => (0..TARGETS)
+            .chain(RARE_VISITS)
             .chain(sweep::sample(TARGETS..TARGETS * 2 * 8))
             .collect(),
     };
