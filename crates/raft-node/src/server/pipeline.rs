@@ -35,6 +35,10 @@ impl Pipeline {
         }
     }
 
+    pub(super) const fn has_met_stop(&self) -> bool {
+        matches!(self.rejection, Some((RequestError::Stopping, _)))
+    }
+
     /// Runs a request, unless the commands are being rejected. `request` must do nothing until it is polled.
     pub(super) async fn run<T>(
         &mut self,

@@ -197,6 +197,10 @@ pub(super) struct Connection {
     /// The pipeline whose end has not been seen yet, and whether one of its writes may have run: see [`pipeline_end`].
     open_pipeline: Option<OpenPipeline>,
     has_written: bool,
+    /// The unsent replies may include one to a write.
+    owes_write_reply: bool,
+    /// Since the node began to stop, the input has run dry once: see [`rejections`].
+    has_rejected_all_input: bool,
     presence: Arc<Presence>,
     is_closing: bool,
     /// The size of the unsent replies before the first command that is refused by closing: see [`refusals`].
@@ -237,6 +241,8 @@ impl Connection {
             subscriptions: Subscriptions::default(),
             open_pipeline: None,
             has_written: false,
+            owes_write_reply: false,
+            has_rejected_all_input: false,
             is_closing: false,
             replies_end: None,
             multi_reply: None,
@@ -292,6 +298,7 @@ impl Connection {
     ) -> io::Result<()> {
         let mut stop = pin!(stop);
         while !self.is_closing && (!socket.is_at_end || self.has_commands(socket) || socket.has_unsent()) {
+            self.owes_write_reply &= self.has_written || socket.has_unsent();
             let auth_left = self
                 .unauthenticated_since
                 .map(|since| AUTH_TIMEOUT.saturating_sub(since.elapsed()));
@@ -328,7 +335,17 @@ impl Connection {
         (self.parser, self.transaction, socket.input) = Default::default();
         self.open_pipeline = None;
         self.count_memory(socket, 0);
-        socket.send_rest().await
+        let mut stops = self.requests.stops().subscribe();
+        let stop_is_over = async {
+            wait_for_stop(&mut stops).await;
+            sleep(DISCARD_TIMEOUT).await;
+        };
+        tokio::select! {
+            biased;
+            sent = socket.send_rest() => sent,
+            // Repeating a read does no harm, so its reply need not delay a stop.
+            () = stop_is_over, if !self.owes_write_reply => Err(io::ErrorKind::TimedOut.into()),
+        }
     }
 
     const fn has_commands<S>(&self, socket: &Socket<S>) -> bool {

@@ -218,13 +218,16 @@ fn large_transactions_that_follow_each_other_get_no_error_at_a_stop_and_no_pipel
                 let Some(first) = replies.next() else { break };
                 lines.push(first);
                 lines.extend(replies.by_ref().take(lines_each - 1));
-                if lines[lines.len() - 1].starts_with('-') {
-                    break;
-                }
             }
             lines
         });
+        // One pipeline meets the stop, and the next one shows that the client waits for its replies.
         let mut errors = lines.iter().filter(|line| line.starts_with('-'));
+        assert!(
+            errors.clone().count() <= 2 * lines_each,
+            "{} errors",
+            errors.count()
+        );
         assert_eq!(
             errors.find(|error| !is_pipeline || !error.starts_with("-TRYAGAIN ")),
             None

@@ -16,6 +16,7 @@ pub(super) const PIECE_WAIT: Duration = Duration::from_millis(250);
 impl Connection {
     /// Call it before each write. It fails if that would be the first of its pipeline, and the node is stopping.
     pub(super) fn begin_pipeline(&mut self) -> Result<(), RequestError> {
+        self.owes_write_reply = true;
         if self.open_pipeline.is_none() {
             self.open_pipeline = self.requests.node().open_pipelines().begin();
         }

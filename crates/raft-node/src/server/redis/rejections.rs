@@ -1,6 +1,7 @@
 //! Finds the end of a pipeline whose rest is being rejected: see [`crate::server::pipeline`].
 
 use crate::server::redis::Connection;
+use crate::server::redis::pipeline_end::PIECE_WAIT;
 use crate::server::redis::read_ahead::{FULL_PACKET_BYTES_MIN, NEXT_PACKET_WAIT};
 use crate::server::redis::socket::Socket;
 use std::time::Duration;
@@ -15,18 +16,43 @@ impl Connection {
     /// Ends the rejections once the client has sent no further command. Call it before the replies are sent: what
     /// arrives after them may be a retry, which must be able to wait for a leader.
     pub(super) async fn end_rejections(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
-        let Some(failed_at) = self.pipeline.failed_at() else {
-            return;
-        };
-        // Rejections are quicker than the network.
-        let expects_packet =
-            socket.piece.bytes >= FULL_PACKET_BYTES_MIN && failed_at.elapsed() < PACKETS_TIMEOUT;
+        if let Some(failed_at) = self.pipeline.failed_at() {
+            // Rejections are quicker than the network.
+            let expects_packet =
+                socket.piece.bytes >= FULL_PACKET_BYTES_MIN && failed_at.elapsed() < PACKETS_TIMEOUT;
+            let wait = if expects_packet {
+                NEXT_PACKET_WAIT
+            } else {
+                Duration::ZERO
+            };
+            if self.stays_quiet(socket, wait).await {
+                self.pipeline.resume();
+            }
+        } else if self.pipeline.has_met_stop() && self.has_written {
+            // A client that sends one pipeline after the other must pause, so that it can be sent away. The first that
+            // was rejected may have writes that have run, so its replies do not wait.
+            let wait = if self.has_rejected_all_input {
+                PIECE_WAIT
+            } else {
+                Duration::ZERO
+            };
+            self.has_rejected_all_input |= self.stays_quiet(socket, wait).await;
+        }
+    }
+
+    /// Returns whether all input is handled, and none arrives in this time.
+    async fn stays_quiet(
+        &self,
+        socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>,
+        wait: Duration,
+    ) -> bool {
         let started = Instant::now();
         while !socket.has_input() && !self.has_commands(socket) && !self.parser.is_inside_command() {
-            if !expects_packet || started.elapsed() >= NEXT_PACKET_WAIT {
-                return self.pipeline.resume();
+            if started.elapsed() >= wait {
+                return true;
             }
             sleep(POLL_INTERVAL).await;
         }
+        false
     }
 }

@@ -226,3 +226,17 @@ async fn idle_leader_deletes_expired_request_ids() {
         .await
         .unwrap();
 }
+
+#[tokio::test(start_paused = true)]
+async fn client_that_does_not_read_the_replies_to_its_reads_delays_a_stop_by_a_second() {
+    let settings = Arc::new(Settings::default());
+    let requests = Requests::new(node(), settings.limit, Arc::default());
+    let shared = Shared::new(&settings, &requests, false);
+    let (mut client, server) = tokio::io::duplex(4_096);
+    tokio::spawn(Connection::run(server, requests.clone(), settings, shared));
+    client.write_all(&echo(100_000)).await.unwrap();
+    tokio::time::sleep(Duration::from_millis(10)).await;
+    requests.stops().send_replace(true);
+    let closed = tokio::time::timeout(Duration::from_millis(1_100), requests.stops().closed());
+    closed.await.unwrap();
+}
