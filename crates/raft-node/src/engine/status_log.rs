@@ -57,7 +57,8 @@ impl StatusLog {
             ),
             None => log::warn!(
                 "has no data, and founds a cluster only once it has met all its nodes; no contact with: {}. Start \
-                 them. If the cluster has run before, check the path of this node's data directory",
+                 them, or take those that no longer exist out of a new cluster's settings. If the cluster has run before, \
+                 check the path of this node's data directory",
                 list(&Vec::from_iter(founding.unmet.iter().copied()))
             ),
         }

@@ -8,7 +8,6 @@ use crate::nodes::config::Config;
 use crate::nodes::process::{self, Permissions};
 use crate::output::stderr_queue;
 use clap::ValueEnum;
-use clap::builder::BoolishValueParser;
 use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]
@@ -21,7 +20,7 @@ pub(crate) struct Args {
     node: u32,
     /// Listen for other nodes beyond loopback without certificates. Whoever reaches that port, or `fan_out`, needs no
     /// password.
-    #[arg(long, env = "RAFTARIUM_TRUSTED_NETWORK", value_parser = BoolishValueParser::new())]
+    #[arg(long, env = "RAFTARIUM_TRUSTED_NETWORK", value_parser = switch)]
     trusted_network: bool,
     /// Has no effect. Scripts for a legacy `raft.ini` use this option.
     #[arg(short, long, value_name = "RUNTIME", hide = true)]
@@ -44,6 +43,15 @@ enum Runtime {
     Threaded,
     #[value(name = "AsyncRuntime")]
     Async,
+}
+
+/// Templates give a variable without a value as an empty one.
+fn switch(value: &str) -> Result<bool, &'static str> {
+    match &value.to_ascii_lowercase()[..] {
+        "1" | "true" | "yes" | "on" => Ok(true),
+        "" | "0" | "false" | "no" | "off" => Ok(false),
+        _ => Err("write 1 or 0"),
+    }
 }
 
 pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {

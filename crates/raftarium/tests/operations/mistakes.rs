@@ -298,7 +298,11 @@ fn port_that_the_password_does_not_guard_needs_certificates_or_a_trusted_network
     assert_has(&refused(&cluster, 1), &ways_out);
     assert!(cannot_listen("--trusted-network", None));
     assert!(cannot_listen("", Some("1")));
-    assert!(!cannot_listen("", Some("0")));
+    for value in ["0", ""] {
+        let mut command = cluster.command("node --with-parent -n 1");
+        let ran = CommandOutput::from(command.env("RAFTARIUM_TRUSTED_NETWORK", value).output().unwrap());
+        assert_has(&ran.err, &ways_out);
+    }
 
     assert_eq!(cluster.run("certs").status, Some(0));
     cluster.edit_config(|text| format!("certificates = \"certs\"\n{text}"));

@@ -504,6 +504,8 @@ mod tests {
             ),
             (in_cluster("Password hunter\nNodeCount = 2"), "line 2 is neither"),
             (in_cluster("Password hunter=1"), "line 2 has"),
+            (in_cluster("Password-hunter=1"), "line 2 has an unknown key"),
+            (in_cluster("Password =\n  hunter:2"), "line 3 has an unknown key"),
             (format!("{INI}[DEFAULT]\nPasword = hunter"), "unknown key Pasword"),
             (format!("{INI}Password = hunter"), "only in the section [Cluster]"),
             (

@@ -23,7 +23,7 @@ struct Key<'a> {
     name: &'a str,
     /// No other word stands before the `=`.
     is_one_word: bool,
-    has_value: bool,
+    value: Option<&'a str>,
 }
 
 fn keys(text: &str) -> Vec<Key<'_>> {
@@ -41,7 +41,7 @@ fn keys(text: &str) -> Vec<Key<'_>> {
                 section,
                 name,
                 is_one_word: name == key,
-                has_value: content.contains(['=', ':']),
+                value: content.split_once(['=', ':']).map(|(_, value)| value.trim()),
             });
         }
     }
@@ -57,7 +57,18 @@ pub(super) fn has_password(text: &str) -> bool {
 }
 
 pub(super) fn check(text: &str) -> Result<(), String> {
-    for key in keys(text).into_iter().filter(|key| key.has_value) {
+    let mut follows_empty_password = false;
+    for key in keys(text) {
+        let is_empty_password = is_one_of(key.name, &["Password"]) && key.value == Some("");
+        // Python reads an indented line as the value of the key above.
+        let may_be_password = std::mem::replace(&mut follows_empty_password, is_empty_password)
+            || !key
+                .name
+                .chars()
+                .all(|character| character.is_alphabetic() || character == '_');
+        if key.value.is_none() {
+            continue;
+        }
         let Key {
             line, section, name, ..
         } = key;
@@ -65,8 +76,13 @@ pub(super) fn check(text: &str) -> Result<(), String> {
         let is_for_cluster = is_default || section.is_some_and(|section| is_one_of(section, &["Cluster"]));
         let is_known = is_one_of(name, &CLUSTER_KEYS) || is_default && is_one_of(name, &NODE_KEYS);
         if is_for_cluster && !is_known {
+            let key = if may_be_password {
+                "an unknown key".to_owned()
+            } else {
+                format!("the unknown key {name}")
+            };
             return Err(format!(
-                "line {line} has the unknown key {name}: correct it, or delete the line. The keys of [Cluster] are {}",
+                "line {line} has {key}: correct it, or delete the line. The keys of [Cluster] are {}",
                 CLUSTER_KEYS.join(", ")
             ));
         }
@@ -82,7 +98,7 @@ pub(super) fn check(text: &str) -> Result<(), String> {
         }
         if section.is_none() {
             return Err(format!(
-                "line {line} has {name} above the first section: move it into its section"
+                "line {line} has a key above the first section: move it into its section"
             ));
         }
     }
