@@ -7,6 +7,7 @@ pub mod view;
 use crate::features::request::{Reply, Request};
 use raft_lab::Lab;
 use raft_lab::command::Command;
+pub use raft_lab::modes::opening::progress::Progress;
 
 /// In the opening, the commands for steps go by sentences. Returns `None` for any other command.
 pub fn step(command: Command, lab: &mut Lab) -> Option<Reply> {
