@@ -80,6 +80,7 @@ impl EndedFault {
             | Action::Restart { .. }
             | Action::Submit { .. }
             | Action::SubmitOnce { .. }
+            | Action::Configure { .. }
             | Action::KeepWriting { .. }
             | Action::StopWriting => return network.ended_fault,
             _ => return None,
