@@ -65,3 +65,19 @@ fn deletes_with_an_id_take_the_store_at_most_an_eighth_above_its_quota() {
     );
     assert_eq!(pipeline(&cluster, &[delete(0), "DEL x".to_owned()]), [":0", ":1"]);
 }
+
+#[test]
+fn full_store_that_the_shell_empties_key_by_key_has_room_again() {
+    let cluster = Cluster::start_with("quota-shell", 1, "quota_mib = 1\n");
+    wait_for_quota(&cluster, 1);
+    // A key takes as much room as the id of its delete would.
+    pipeline(&cluster, &["SETRANGE ballast 900000 x".to_owned()]);
+    let replies = pipeline(
+        &cluster,
+        &Vec::from_iter((0..300).map(|key| format!("SET {key} 1"))),
+    );
+    assert!(replies[299].starts_with("-OOM "), "{replies:?}");
+    let deletes: String = (0..20).map(|key| format!("del {key}\n")).collect();
+    assert_done(&cluster.run_with("shell", &deletes));
+    assert_done(&cluster.run("shell set x 1"));
+}

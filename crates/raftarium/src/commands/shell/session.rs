@@ -5,7 +5,7 @@ use crate::error::Error;
 use crate::nodes::config::Config;
 use crate::output::terminal::note;
 use raft_node::kv;
-use redis::{Cmd, Value};
+use redis::{Cmd, InfoDict, Value};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 pub(super) struct Session {
@@ -62,21 +62,30 @@ impl Session {
     /// Sends a command to the current node, and returns the answer. If this node cannot answer, tries the
     /// others one by one, except in a transaction.
     pub(super) fn ask(&mut self, words: &[Vec<u8>]) -> Result<Value, Error> {
-        let has_id = kv::find(&words[0]).is_some_and(kv::Spec::writes) && !self.in_transaction;
-        let answer = self.ask_any_node(words, has_id)?;
-        let is_full = matches!(&answer, Value::ServerError(error) if error.code() == "OOM");
-        if has_id && is_full && kv::find(&words[0]).is_some_and(kv::Spec::only_deletes) {
-            // A store far above its quota keeps no further id. Without one, the delete must not be repeated.
-            let answer = self.send(Cmd::new().arg(words));
-            return answer.map_err(|problem| {
-                self.connection = None;
-                Error::Node(format!(
-                    "node {}: {problem}; it is unknown whether the command has run",
-                    self.node()
-                ))
-            });
+        let write = kv::find(&words[0]).filter(|spec| spec.writes() && !self.in_transaction);
+        if write.is_some_and(kv::Spec::only_deletes) && self.is_half_full() {
+            // The id would take more room than a small key frees. Without one, the delete must not be repeated.
+            match self.send(Cmd::new().arg(words)) {
+                Ok(Value::ServerError(error)) if error.code() == "TRYAGAIN" => {}
+                Ok(answer) => return Ok(answer),
+                Err(problem) => {
+                    self.connection = None;
+                    let node = self.node();
+                    return Err(Error::Node(format!(
+                        "node {node}: {problem}; it is unknown whether the command has run"
+                    )));
+                }
+            }
         }
-        Ok(answer)
+        self.ask_any_node(words, write.is_some())
+    }
+
+    fn is_half_full(&mut self) -> bool {
+        let info = self.ask_any_node(&[b"INFO".into(), b"memory".into()], false).ok();
+        let info = info.and_then(|info| redis::from_redis_value::<InfoDict>(info).ok());
+        info.is_some_and(|info| {
+            info.get::<u64>("used_memory") > info.get::<u64>("maxmemory").map(|quota| quota / 2)
+        })
     }
 
     fn ask_any_node(&mut self, words: &[Vec<u8>], has_id: bool) -> Result<Value, Error> {
