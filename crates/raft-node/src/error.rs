@@ -12,7 +12,7 @@ use thiserror::Error;
 pub enum RequestError {
     /// No leader is known. Try again in a moment.
     #[error(
-        "no leader is known: a majority of the nodes must run and reach each other, and in a new cluster all nodes"
+        "no leader is known: a majority of the nodes (in a new cluster, all) must run and reach each other"
     )]
     NoLeader,
     /// The node was removed from the cluster, or has not joined it yet.
@@ -169,7 +169,7 @@ pub enum StartError {
     Thread(io::Error),
     /// No leader was elected in time.
     #[error(
-        "no leader was elected in time: a majority of the nodes must run and reach each other, and in a new cluster all nodes"
+        "no leader was elected in time: a majority of the nodes (in a new cluster, all) must run and reach each other"
     )]
     NoLeader,
 }

@@ -82,14 +82,22 @@ pub(crate) fn check_caller(caller: Caller, own: Own, members: &Members) -> Resul
     check_admission(caller, members)
 }
 
-/// Returns whether both nodes know the id of their cluster, and the ids differ.
-pub(super) fn is_stranger(caller: Caller, members: &Members) -> bool {
+/// Returns whether this node and a peer both know the id of their cluster, and the ids differ.
+pub(super) fn is_stranger(theirs: u64, members: &Members) -> bool {
     let ours = members.identity().cluster;
-    ours != 0 && caller.cluster != 0 && ours != caller.cluster
+    ours != 0 && theirs != 0 && ours != theirs
+}
+
+/// Words the refusal of a connection, with the hello that came with it. A stranger's advice is for its own cluster.
+pub(crate) fn refused_with(hello: &Envelope, refusal: &str, own: Own, members: &Members) -> String {
+    if Hello::read(hello).is_some_and(|hello| is_stranger(hello.cluster, members)) {
+        return stranger_message(hello.from, own.node, members);
+    }
+    refused_by(hello.from, refusal)
 }
 
 fn check_cluster(caller: Caller, own: Own, members: &Members) -> Result<(), String> {
-    if is_stranger(caller, members) {
+    if is_stranger(caller.cluster, members) {
         return Err(stranger_message(caller.node, own.node, members));
     }
     Ok(())
@@ -221,10 +229,10 @@ fn check_own_disk(
     }
     Err(Rejection::Halt(Halt::WrongData(format!(
         "node {peer} knows node {node} with another disk, so this one is not the cluster's and could vote twice. Check \
-         the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the cluster, and add it \
-         under another number. Without a majority, start a new cluster from a backup or from a surviving disk. If the \
-         cluster is meant to be new, node {peer} is left over from an earlier one: stop it, and delete the data \
-         directory of node {node}"
+         the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the \
+         cluster, and add it under another number. Without a majority, keep the data of node {peer}, and build a new \
+         cluster with `salvage` or from a backup. Only if the cluster is meant to be new, is node {peer} left over from an \
+         earlier one: then stop it, and delete the data directory of node {node}"
     ))))
 }
 

@@ -12,7 +12,7 @@ mod peers;
 mod tests;
 
 pub(crate) use checks::{
-    Caller, Halt, check_caller, check_member, is_refused_for_delay, refusal_to_log, refused_by,
+    Caller, Halt, check_caller, check_member, is_refused_for_delay, refusal_to_log, refused_by, refused_with,
 };
 pub(crate) use founding::Founding;
 pub(crate) use hello::{hello_to_refused, is_hello};

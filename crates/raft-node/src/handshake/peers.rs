@@ -35,7 +35,7 @@ const PEERS_MAX: usize = 1_000;
 const REFUSAL_LENGTH_MAX: usize = 500;
 
 pub(crate) struct Peers {
-    own: Own,
+    pub(super) own: Own,
     members: Members,
     pub(super) clock: LogClock,
     host: Arc<dyn Host>,
@@ -240,7 +240,7 @@ impl Peers {
                 founding.meet(from, &hello);
             }
         } else if !hello.refusal.is_empty()
-            && !is_stranger(caller, &self.members)
+            && !is_stranger(hello.cluster, &self.members)
             && !is_refused_for_delay(&hello.refusal, envelope, own, &self.members)
         {
             let text: String = hello

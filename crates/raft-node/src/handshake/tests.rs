@@ -5,7 +5,7 @@ use crate::clock::wall::Offsets;
 use crate::clock::{LogClock, Timeline, millis};
 use crate::engine::own::Own;
 use crate::handshake::hello::Hello;
-use crate::handshake::{Founding, Peers};
+use crate::handshake::{Founding, Peers, refused_with};
 use crate::host::{Host, Job, Step, Worker};
 use crate::members::Identity;
 use crate::{Member, Members};
@@ -227,5 +227,17 @@ fn hello_that_has_waited_in_a_queue_does_not_give_the_time_of_the_log() {
         *host.0.lock().unwrap() += Duration::from_secs(delay);
         deliver(&mut sender, &mut paused);
         assert_eq!(paused.clock.current_ms(), expected);
+    }
+}
+
+#[test]
+fn advice_in_the_refusal_of_a_stranger_is_not_passed_on() {
+    let identity = |cluster| Identity { cluster, backup: 0 };
+    for (cluster, is_quoted) in [(5, true), (6, false)] {
+        let (mut refusing, ..) = node(2, identity(cluster));
+        refusing.is_open(NodeId(1));
+        let (refused, members, _) = node(1, identity(5));
+        let text = refused_with(&refusing.outbox[0], "remove node 1", refused.own, &members);
+        assert_eq!(text.contains("remove node 1"), is_quoted, "{text}");
     }
 }

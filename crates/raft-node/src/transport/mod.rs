@@ -41,7 +41,7 @@ const CONNECTIONS_MAX: usize = 1_000;
 /// What to do if two nodes have different cluster ids.
 const SAME_CLUSTER_HINT: &str = "start all nodes with the same cluster name and the same first members, including \
                             removed ones. A node that joins later is not one of them (`joins = true`, if it has a \
-                            config file)";
+                            config file). If one of the two is left over from an earlier cluster, stop it";
 
 /// Carries messages between nodes. It may lose, delay, repeat and reorder them.
 ///

@@ -344,6 +344,12 @@ fn no_leader_reason(cluster: &Value) -> String {
     let voters: Vec<_> = members.filter(|member| member["votes"] == true).collect();
     let is_running = |voter: &&&Value| voter["answers"] == true && voter["paused"] != true;
     let (running, needed) = (voters.iter().filter(is_running).count(), voters.len() / 2 + 1);
+    if cluster["last"] == 0 {
+        return "the nodes that answer have no data, and elect a leader only once they have met all nodes of the config \
+                file: their logs say whom they wait for. If the cluster has run before, check their data directories; if \
+                their disks are lost, see `raftarium salvage --help`"
+            .to_owned();
+    }
     if running >= needed {
         return "an election may be under way. If it lasts, read the nodes' logs: the nodes may not reach each other, or \
                 their disks may be too slow for `election_timeout_ms`"

@@ -50,8 +50,8 @@ const MESSAGES: &[(&str, &str)] = &[
     ("the node answered {}", "der Knoten antwortete {}"),
     // Answers of nodes to commands.
     (
-        "no leader is known: a majority of the nodes must run and reach each other, and in a new cluster all nodes",
-        "Kein Leader ist bekannt: Eine Mehrheit der Knoten muss laufen und einander erreichen, in einem neuen Cluster alle",
+        "no leader is known: a majority of the nodes (in a new cluster, all) must run and reach each other",
+        "Kein Leader ist bekannt: Eine Mehrheit der Knoten (in einem neuen Cluster: alle) muss laufen und einander erreichen",
     ),
     (
         "this node is not a member of the cluster: ask another node",

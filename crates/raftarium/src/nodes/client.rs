@@ -220,6 +220,10 @@ pub(crate) fn check(response: Response<ureq::Body>) -> Result<Response<ureq::Bod
 
 /// Returns the node's explanation of a refusal.
 pub(crate) fn refusal(mut response: Response<ureq::Body>) -> String {
+    if response.status().as_u16() == 401 {
+        return "the node needs another `password` than the config file has: use the file of the nodes"
+            .to_owned();
+    }
     let text = response.body_mut().read_to_string().unwrap_or_default();
     let message = serde_json::from_str::<Value>(&text)
         .ok()

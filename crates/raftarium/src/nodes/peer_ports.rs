@@ -20,8 +20,8 @@ pub(super) fn check_guarded(config: &Config, node: &NodeConfig) -> Result<(), Er
         };
         return Err(Error::Node(format!(
             "whoever reaches {address}, the port for the other nodes, could read and change all data: a password does \
-             not guard it. Either give the nodes certificates: {transport}run `raftarium certs`, add \
-             `certificates = \"certs\"` at the top of cluster.toml, and restart all nodes. Or, if only the nodes can reach \
+             not guard it. Either give the nodes certificates: {transport}run `raftarium certs -c cluster.toml`, add \
+             `certificates = \"certs\"` at the top of that file, and restart all nodes. Or, if only the nodes can reach \
              that port, {TRUST}. That also works while other nodes keep running"
         )));
     }

@@ -4,6 +4,7 @@
 use crate::engine::Event;
 use crate::handshake::{
     self, Caller, check_caller, hello_to_refused, is_hello, is_refused_for_delay, refusal_to_log, refused_by,
+    refused_with,
 };
 use crate::transport::Inbox;
 use crate::transport::tcp::stream::Stream;
@@ -141,10 +142,12 @@ pub(super) fn call(
     let message = Envelope::decode(&welcome.message).ok();
     if let Some(message) = message.filter(|message| message.from == to && is_hello(message)) {
         let was_delayed = is_refused_for_delay(&welcome.refusal, &message, own, inbox.members());
+        let refusal = refused_with(&message, &welcome.refusal, own, inbox.members());
         let _ = inbox.events.send_to_protocol_thread(Event::Message(message, 0));
         if was_delayed {
             return Err(io::Error::other("the handshake arrived too late"));
         }
+        return Err(refused(refusal));
     }
     Err(refused(refused_by(to, &welcome.refusal)))
 }

@@ -74,7 +74,12 @@ fn describe(error: &toml::de::Error, text: &str) -> String {
     } else {
         error.message()
     };
-    format!("line {line}, column {column}: {problem}")
+    let advice = if problem.starts_with("unknown field") && problem.contains("`joins`") {
+        ". Settings of the whole cluster go at the top of the file, above the first section"
+    } else {
+        ""
+    };
+    format!("line {line}, column {column}: {problem}{advice}")
 }
 
 /// Names a character from a web page or a word processor that breaks the syntax. The parser would quote a line that
@@ -538,6 +543,7 @@ mod tests {
         for (text, part) in [
             (format!("electoin_timeout_ms = 5\n{NODE}"), "electoin_timeout_ms"),
             (format!("transport = \"zmq\"\n{NODE}"), "`zeromq`"),
+            (format!("{NODE}password = \"a\""), "go at the top"),
             (format!("{NODE}fan_out = \"a:1\""), "needs transport"),
             (
                 format!("transport = \"zeromq\"\ncertificates = \"c\"\n{NODE}"),
