@@ -87,7 +87,7 @@ for (const [width, height] of [
         await expect(lab.nodes().first()).toBeVisible();
         await lab.faster(5);
         await expect(page.locator("[data-ending]")).toBeVisible({ timeout: 60_000 });
-        const wide = await page.locator("[data-ending] button").evaluateAll((names) =>
+        const wide = await page.locator("[data-door]").evaluateAll((names) =>
           names.flatMap((name) => {
             const room = name.clientWidth - 2;
             const range = document.createRange();
