@@ -401,6 +401,9 @@ mod tests {
         let settings = crate::visit::start::standard_settings;
         let fresh = || Lab::new(settings(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
         assert!(!fresh().history().is_worth_keeping());
+        let mut bare = Lab::with_default_run(Speed::AUTO);
+        bare.frame(100_000);
+        assert!(!bare.history().is_worth_keeping());
         let mut lab = fresh();
         lab.act(Action::MendAll);
         assert!(lab.history().is_worth_keeping());

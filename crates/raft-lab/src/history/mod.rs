@@ -175,7 +175,9 @@ impl History {
         let is = |seed, settings| cluster.seed() == seed && *cluster.settings() == settings;
         let usual = is(raft_sim::OPENING_SEED, raft_sim::Settings::plain().for_traffic())
             || is(default_run::SEED, default_run::settings());
-        !usual || self.has_acted() || self.branches.all().len() > 1 || self.preferred_variant.is_some()
+        // The bare address runs figure 2 without anyone choosing it.
+        let has_chosen = self.preferred_variant.is_some() && !default_run::is_of(cluster);
+        !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen
     }
 
     pub fn has_acted(&self) -> bool {
