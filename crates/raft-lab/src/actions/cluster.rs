@@ -5,7 +5,7 @@ use crate::actions::client;
 use crate::conditions::{self, default_run, forced_election, rule, split};
 use crate::narration::notices::Offer;
 use crate::playback::clock::Speed;
-use crate::topology::running::revivals;
+use crate::topology::running::repairs;
 use crate::{i18n, texts};
 use raft_sim::raft::{Change, Step};
 use raft_sim::{Action, Micros, NodeId, Observed};
@@ -69,14 +69,8 @@ pub(crate) fn toggle_failing(lab: &mut Lab) {
     lab.notify(i18n::FAILING_BEGINS);
 }
 
-/// Brings every member back, and heals all links.
 pub(crate) fn repair_all(lab: &mut Lab) {
-    let mut actions = revivals(lab.cluster());
-    // The caption tells the last action, and the heal is the greater change.
-    if lab.cluster().links().any(|link| link.cut) {
-        actions.push(Action::MendAll);
-    }
-    lab.act_together(actions);
+    lab.act_together(repairs(lab.cluster()));
 }
 
 /// Starts a node, and asks the leader to make it a voter. If the leader would refuse, no node starts.

@@ -3,6 +3,7 @@
 use crate::command::Command;
 use crate::lab::Lab;
 use crate::modes::opening::progress::{Invitation, Progress};
+use crate::topology::running::repairs;
 use raft_sim::{Action, Instant};
 
 impl Lab {
@@ -26,6 +27,7 @@ impl Lab {
             self.change(|parts, modes| {
                 modes.opening.end();
                 parts.playback.stop_waiting();
+                parts.playback.discard_forecast();
             });
         }
     }
@@ -57,8 +59,7 @@ impl Lab {
         match self.opening_progress().invitation {
             Some(Invitation::StopLeader(node)) => self.act_all([Action::Stop { node }]),
             Some(Invitation::SplitNetwork) => _ = Command::SplitNetwork.run(self),
-            Some(Invitation::Heal) => self.act_all([Action::MendAll]),
-            Some(Invitation::Repair(undo)) => self.act_all(undo.actions()),
+            Some(Invitation::Heal | Invitation::Repair(_)) => self.act_all(repairs(self.cluster())),
             None => {}
         }
     }

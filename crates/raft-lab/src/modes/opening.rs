@@ -71,6 +71,7 @@ impl Opening {
             self.begin(true);
         }
         parts.history.skip_initial_wait();
+        parts.playback.discard_forecast();
     }
 
     /// Must be called when another run has replaced that of the opening.

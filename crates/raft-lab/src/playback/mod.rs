@@ -77,6 +77,11 @@ impl Playback {
         self.pace.read_before = wall_micros;
     }
 
+    /// Must be called when other captions take over while the run stays where it is.
+    pub(crate) const fn discard_forecast(&mut self) {
+        self.pace.discard_forecast();
+    }
+
     pub const fn waits_for_reader(&self) -> bool {
         self.waits_for_reader
     }

@@ -200,6 +200,11 @@ impl Pace {
         }
     }
 
+    /// Must be called when another script takes over the run.
+    pub const fn discard_forecast(&mut self) {
+        self.left_at = None;
+    }
+
     /// Must be called when a frame has advanced the run.
     pub fn end_frame(&mut self, run: &Run) {
         self.left_at = Some(position(run));

@@ -38,6 +38,16 @@ impl Voters {
     }
 }
 
+/// Returns the actions that bring every member back, and heal all links.
+pub(crate) fn repairs(cluster: &Cluster) -> Vec<Action> {
+    let mut actions = revivals(cluster);
+    // The caption tells the last action, and the heal is the greater change.
+    if cluster.links().any(|link| link.cut) {
+        actions.push(Action::MendAll);
+    }
+    actions
+}
+
 /// Returns the actions that bring back the members that are stopped, paused or suspended.
 pub(crate) fn revivals(cluster: &Cluster) -> Vec<Action> {
     let mut actions = Vec::new();

@@ -131,7 +131,7 @@ impl Visit {
                 self.lab.seek(Instant(self.lab.now().0.saturating_sub(back)));
             }
             13 if !self.lab.modes().opening.is_newcomer() && self.lab.event().is_some() => self.reload(),
-            14 | 15 => self.lab.change(|_, modes| modes.opening.end()),
+            14 | 15 => self.lab.end_opening(),
             _ => {
                 let frames = self.below(150);
                 self.watch(frames);
