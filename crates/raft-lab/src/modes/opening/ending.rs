@@ -1,9 +1,9 @@
 //! The last two sentences of the opening: what was done to the cluster, and what that has cost.
 
-use crate::conditions::{is_cut, past_actions};
 use crate::modes::faults::PageActions;
+use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::{invitations, texts};
-use raft_sim::{Action, Observed, Run, Stamped, SubmissionState};
+use raft_sim::{Observed, Run, SubmissionState};
 
 /// A run that has violated an invariant, as after a wiped disk, gets no ending.
 pub(super) fn has_come(run: &Run) -> bool {
@@ -11,8 +11,12 @@ pub(super) fn has_come(run: &Run) -> bool {
 }
 
 pub(super) fn sentences(page: &PageActions, run: &Run) -> (String, String) {
-    let is_fault = |done: &&Stamped| is_cut(&done.action) || matches!(done.action, Action::Stop { .. });
-    let faults = || past_actions(run).iter().filter(is_fault);
+    let stages = Stages::of(run);
+    let faults = || {
+        [Stage::Fail, Stage::Split]
+            .into_iter()
+            .filter_map(|stage| stages.begun_by(stage))
+    };
     let by_visitor = faults().any(|done| !page.contain(done));
     let by_page = faults().any(|done| page.contain(done));
     (

@@ -9,7 +9,7 @@ use crate::modes::opening::step::elected_at;
 use crate::modes::opening::texts;
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, WITHOUT_LEADER, is_write};
 use crate::topology::islands::is_replicating;
-use crate::topology::running::Voters;
+use crate::topology::running::{Voters, revivals};
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState};
 
 /// How long an action or an election is told before the next invitation.
@@ -24,7 +24,7 @@ pub enum Invitation {
     StopLeader(NodeId),
     SplitNetwork,
     Heal,
-    /// At least one node is stopped.
+    /// At least one node is stopped, paused or suspended.
     Repair(Undo),
 }
 
@@ -37,7 +37,7 @@ impl Invitation {
     pub(super) fn of(run: &Run) -> Option<Self> {
         let cluster = run.cluster();
         if Voters::of(cluster).are_too_few() {
-            return Undo::of(run).map(Self::Repair);
+            return undo(run).map(Self::Repair);
         }
         if event_time(cluster) < told_at(run) {
             return None;
@@ -48,9 +48,9 @@ impl Invitation {
         if is_ready && !stages.contain(Stage::Fail) {
             return cluster.leader().map(Self::StopLeader);
         }
-        match Undo::of(run) {
+        match undo(run) {
             Some(_) if !has_shown_its_cost(run, Patience::VISITOR) => None,
-            Some(undo) if undo.restarts.is_empty() => Some(Self::Heal),
+            Some(_) if revivals(cluster).is_empty() => Some(Self::Heal),
             Some(undo) => Some(Self::Repair(undo)),
             None => (is_ready && !stages.contain(Stage::Split)).then_some(Self::SplitNetwork),
         }
@@ -69,6 +69,15 @@ impl Invitation {
             }
         }
     }
+}
+
+/// Also has a value if nodes are only paused or suspended.
+fn undo(run: &Run) -> Option<Undo> {
+    let resumption = Undo {
+        heals: false,
+        restarts: Vec::new(),
+    };
+    Undo::of(run).or_else(|| (!revivals(run.cluster()).is_empty()).then_some(resumption))
 }
 
 /// Returns `true` once all stages have been shown, and all faults are over.

@@ -29,7 +29,9 @@ pub struct Progress {
 impl Progress {
     pub(super) fn of(run: &Run) -> Self {
         let begun = Stages::of(run).in_order();
-        let is_write = |action: &Action| matches!(action, Action::Submit { .. }) || starts_writing(action);
+        let is_write = |action: &Action| {
+            matches!(action, Action::Submit { .. } | Action::SubmitOnce { .. }) || starts_writing(action)
+        };
         Self {
             stage: begun.last().copied().unwrap_or_default(),
             begun,

@@ -7,13 +7,14 @@ use crate::EVENTS_PER_FRAME_MAX;
 use crate::conditions::split::has_write_in_flight;
 use crate::conditions::variant::without_choice;
 use crate::conditions::{default_run, past_actions, starts_writing};
-use crate::modes::faults::{Fault, PageActions, Undo};
+use crate::modes::faults::{Fault, PageActions};
 use crate::modes::opening::invitations::Invitation;
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::Step;
 use crate::modes::opening::{ending, failover, texts, writes};
 use crate::playback::pace::Script;
 use crate::story::caption::Caption;
+use crate::topology::running::repairs;
 use raft_sim::{Action, Run};
 
 #[derive(Clone, Debug, Default)]
@@ -84,7 +85,7 @@ impl OpeningScript {
             Invitation::StopLeader(node) => Some(vec![Action::Stop { node }]),
             Invitation::SplitNetwork if has_write_in_flight(run.cluster()) => None,
             Invitation::SplitNetwork => Some(self.page.to_cause(Fault::Split, run)),
-            Invitation::Heal | Invitation::Repair(_) => Undo::of(run).map(|undo| undo.actions()),
+            Invitation::Heal | Invitation::Repair(_) => Some(repairs(run.cluster())),
         }
     }
 

@@ -26,12 +26,12 @@ impl Stage {
     }
 }
 
-/// The stages that a run has begun so far. A visitor's clicks can change their order.
-pub(super) struct Stages(Vec<Stage>);
+/// The stages that a run has begun so far, each with the action that did so. A visitor's clicks can change their order.
+pub(super) struct Stages<'a>(Vec<(Stage, Option<&'a Stamped>)>);
 
-impl Stages {
-    pub(super) fn of(run: &Run) -> Self {
-        let mut stages = Self(vec![Stage::Elect]);
+impl<'a> Stages<'a> {
+    pub(super) fn of(run: &'a Run) -> Self {
+        let mut stages = Self(vec![(Stage::Elect, None)]);
         let mut cuts = Cuts::default();
         for done in past_actions(run) {
             cuts.follow(&done.action, run);
@@ -45,18 +45,22 @@ impl Stages {
                 _ => continue,
             };
             if !stages.contain(stage) {
-                stages.0.push(stage);
+                stages.0.push((stage, Some(done)));
             }
         }
         stages
     }
 
     pub(super) fn contain(&self, stage: Stage) -> bool {
-        self.0.contains(&stage)
+        self.0.iter().any(|(begun, _)| *begun == stage)
     }
 
-    pub(super) fn in_order(self) -> Vec<Stage> {
-        self.0
+    pub(super) fn begun_by(&self, stage: Stage) -> Option<&'a Stamped> {
+        self.0.iter().find(|(begun, _)| *begun == stage)?.1
+    }
+
+    pub(super) fn in_order(&self) -> Vec<Stage> {
+        self.0.iter().map(|(stage, _)| *stage).collect()
     }
 }
 

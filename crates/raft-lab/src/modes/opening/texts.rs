@@ -253,7 +253,7 @@ pub(super) fn invitation(invitation: &Invitation) -> String {
         Invitation::SplitNetwork => say!("Split the network", "Netz trennen"),
         Invitation::Heal => say!("Heal the network", "Netz verbinden"),
         Invitation::Repair(undo) => match undo.restarts[..] {
-            _ if undo.heals => say!("Repair all", "Alles beheben"),
+            _ if undo.heals || undo.restarts.is_empty() => say!("Repair all", "Alles beheben"),
             [node] => {
                 let node = letter(node);
                 say!("Restart {node}", "{node} starten")

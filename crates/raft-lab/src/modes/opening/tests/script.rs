@@ -99,6 +99,7 @@ fn invitation_to_undo_says_what_it_does() {
         (vec![stop(b), stop(d)], "Restart all"),
         (vec![cut(c)], "Heal the network"),
         (vec![cut(c), stop(d)], "Repair all"),
+        (vec![Action::Pause { node: b }], "Repair all"),
     ] {
         let mut lab = first_visit(Speed::AUTO);
         play_until(&mut lab, Lab::is_invited);
@@ -144,6 +145,18 @@ fn visitor_who_accepts_at_any_moment_gets_the_lesson_of_one_who_watches() {
             assert!(later.any(|text| text.contains(words)), "{words}: {said:#?}");
         }
         assert_eq!(audience.findings, [""; 0]);
+    }
+}
+
+#[test]
+fn ending_does_not_credit_the_visitor_for_a_followers_stop_or_pause() {
+    let node = NodeId(2);
+    for fault in [Action::Stop { node }, Action::Pause { node }] {
+        let mut lab = first_visit(Speed::AUTO);
+        play_until(&mut lab, Lab::is_invited);
+        lab.act(fault);
+        play_until(&mut lab, has_ended);
+        assert_eq!(lab.caption().says, "This page stopped a leader, and cut one off.");
     }
 }
 
