@@ -41,21 +41,22 @@ test("on a phone, the menu leads a newcomer to the lab", long, async ({ lab, pag
   await expect(lab.command("sheet-feed")).toBeVisible();
 });
 
-test("first-time visitors see a message within four seconds @realtime", long, async ({ page }) => {
-  // The simulated clock decides, so that a busy machine does not. It runs at a fiftieth of real time.
-  await page.addInitScript(() => {
-    let start = Number.NaN;
-    const watch = () => {
-      const clock = Number.parseFloat(document.querySelector("[data-clock]")?.textContent ?? "");
-      if (!(start > 0)) start = clock;
-      if (document.querySelector("[data-message]")) Object.assign(window, { waited: [clock - start] });
-      else requestAnimationFrame(watch);
-    };
-    watch();
-  });
-  await page.goto("./");
-  const waited = await page.waitForFunction(() => (window as { waited?: number[] }).waited);
-  expect(((await waited.jsonValue())?.[0] ?? Number.NaN) * 50).toBeLessThan(4);
+test("first-time visitors see a message within four seconds", long, async ({ lab, page }) => {
+  // The simulated clock decides, which runs at a fiftieth of real time. Only the lab shows it.
+  const secondsInLab = async () => {
+    await lab.pause();
+    await lab.leaveOpening();
+    return Number.parseFloat(await lab.clock());
+  };
+  await lab.arrive();
+  const start = await secondsInLab();
+  await lab.command("opening").click();
+  await expect(page.locator("[data-at-start]")).toBeVisible();
+  if (await lab.isPaused()) await lab.command("play").click();
+  await expect(page.locator("[data-message]").first()).toBeVisible();
+  const waited = ((await secondsInLab()) - start) * 50;
+  expect(waited).toBeGreaterThan(0);
+  expect(waited).toBeLessThan(4);
 });
 
 test("buttons and keys move through a chapter, and a stop waits for its event", async ({ lab, page }) => {
