@@ -46,7 +46,8 @@ impl Invitation {
         let is_ready = stages.contain(Stage::Write) && is_settled(cluster);
         // A cut between followers need not be healed first.
         if is_ready && !stages.contain(Stage::Fail) {
-            return cluster.leader().map(Self::StopLeader);
+            let leader = cluster.leader()?;
+            return has_announced_commit(cluster, leader).then_some(Self::StopLeader(leader));
         }
         match undo(run) {
             Some(_) if !has_shown_its_cost(run, Patience::VISITOR) => None,
@@ -119,6 +120,14 @@ fn is_settled(cluster: &Cluster) -> bool {
         .iter()
         .filter(|peer| peer.peer != leader.id);
     !is_replicating(cluster) && followers.all(|peer| peer.matched >= leader.status.last.index)
+}
+
+/// Returns `true` if the leader's word of a commit has arrived. A stop before that would seem to undo the commit.
+fn has_announced_commit(cluster: &Cluster, leader: NodeId) -> bool {
+    let knows_commit = |node| cluster.node(node).is_some_and(|node| node.status.commit.0 > 0);
+    cluster
+        .node_ids()
+        .any(|node| node != leader && knows_commit(node))
 }
 
 /// A fault that the opening has answered with a write has shown its cost once a write is confirmed.

@@ -184,7 +184,8 @@ fn each_of_three_invitations_stands_for_five_seconds() {
     let mut shown = watch(&mut first_visit(Speed::AUTO));
     shown.retain(|one| one.invited_frames > 0);
     assert_eq!(shown.len(), 3);
-    assert!(shown.iter().all(|one| one.invited_frames >= 50));
+    let frames: Vec<_> = shown.iter().map(|one| one.invited_frames).collect();
+    assert!(frames.iter().all(|frames| *frames >= 50), "{frames:?}");
 }
 
 #[test]
