@@ -127,12 +127,12 @@ test("all controls appear on request and stay, but not after the first action", 
 
 test("a visitor who only watched sees the opening again", long, async ({ lab, page }) => {
   await lab.arrive();
-  // The next visit keeps the speed.
   await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
   await loadAfresh(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   expect(await page.locator("[data-notice]").count()).toBe(0);
+  await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
 });
 

@@ -9,6 +9,7 @@ use crate::lab::Lab;
 use crate::modes::real::Real;
 use crate::narration::notices::Offer;
 use crate::parts::Parts;
+use crate::playback::clock::Speed;
 use crate::saved::{self, SavedRun};
 use crate::texts;
 use raft_sim::given::Table;
@@ -18,7 +19,7 @@ impl Lab {
     /// Drops all runs, and starts that of the opening.
     pub fn start_fresh(&mut self) {
         self.change(|parts, modes| {
-            *parts = Parts::new(default_run::start(), parts.playback.speed());
+            *parts = Parts::new(default_run::start(), Speed::AUTO);
             parts.history.skip_initial_wait();
             modes.real = Real::default();
             modes.failing.switch(false);

@@ -28,6 +28,7 @@ use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::back::previous_caption;
+use crate::playback::clock::Speed;
 use crate::playback::pace::{Forecast, Script};
 use crate::story::caption::Caption;
 use raft_lessons::Sign;
@@ -52,6 +53,8 @@ impl Opening {
 
     /// Shows the opening. If its run is in sight, that goes on. Any other run stays as a branch.
     pub(crate) fn show(&mut self, parts: &mut Parts) {
+        // The opening has no control for the speed, and at that of the lab nobody could read it.
+        parts.playback.set_speed(Speed::AUTO);
         let history = &mut parts.history;
         history.stop_comparing();
         parts.selected.select(None);

@@ -232,3 +232,23 @@ fn page_stops_no_node_for_a_returning_visitor() {
         "{actions:?}"
     );
 }
+
+#[test]
+fn followers_show_the_commit_after_the_quickest_stop_that_is_invited() {
+    let mut lab = first_visit(Speed::AUTO);
+    play_until(&mut lab, Lab::is_invited);
+    lab.accept_invitation();
+    lab.advance_to(lab.now().plus(Micros::from_millis(30)));
+    for node in &NODES[1..] {
+        assert_eq!(lab.cluster().core(*node).unwrap().status().commit.0, 1);
+    }
+}
+
+#[test]
+fn opening_plays_at_reading_pace_whatever_the_speed_of_the_lab() {
+    for begin in [Lab::show_opening, Lab::start_fresh] {
+        let mut lab = Lab::with_default_run(Speed::at_stop(Speed::LAST_STOP));
+        begin(&mut lab);
+        assert_eq!(lab.speed(), Speed::AUTO);
+    }
+}
