@@ -23,7 +23,7 @@ pub const TO_TOUR: [Text; 2] = [
     Text::new("Why is it safe?", "Warum ist das sicher?"),
     Text::new(
         "The tour goes on: repairing a log.",
-        "Die Tour repariert ein Log.",
+        "Weiter geht es mit der Reparatur.",
     ),
 ];
 pub const TO_CARDS: [Text; 2] = [
@@ -36,8 +36,8 @@ pub const TO_CARDS: [Text; 2] = [
 pub const TO_LAB: [Text; 2] = [
     Text::new("Open the lab", "Ins Labor"),
     Text::new(
-        "Do anything to this cluster.",
-        "Mach mit diesem Cluster, was du willst.",
+        "Cut a link, or do anything else.",
+        "Trenne eine Verbindung, und mehr.",
     ),
 ];
 pub const TO_OPENING: Text = Text::new("Show the opening", "Zeigt die Einführung");
