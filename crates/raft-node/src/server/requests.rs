@@ -422,7 +422,6 @@ impl Requests {
         }
     }
 
-    #[cfg(feature = "scripts")]
     pub(super) async fn knows_leader(&self) -> bool {
         self.node
             .status()
