@@ -91,6 +91,10 @@ fn on_small_side(run: &Run) -> Option<Action> {
     if large_side.is_empty() || cluster.second_client().is_some() || cluster.is_writing() || !is_told(run) {
         return None;
     }
+    // A third write that is stuck would show nothing new.
+    if named(cluster).filter(|write| !write.state.is_settled()).count() >= 2 {
+        return None;
+    }
     let node = (cluster.leader()).filter(|leader| !large_side.contains(leader) && runs(cluster, *leader))?;
     let command = ON_SMALL_SIDE.to_owned();
     Some(Action::SubmitOnce { node, command })

@@ -10,8 +10,9 @@ use raft_sim::raft::random::mix;
 
 const VISITS: u64 = 1_000;
 /// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
-/// a fourth stop, and a leader that is elected after the third stop, after the first write, or after a split.
-const RARE_VISITS: [u64; 7] = [100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942];
+/// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, and two writes
+/// that a split catches.
+const RARE_VISITS: [u64; 8] = [100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166];
 const GESTURES_MAX: u64 = 5;
 /// Six minutes after the last gesture.
 const FRAMES_MAX: u32 = 3_600;
