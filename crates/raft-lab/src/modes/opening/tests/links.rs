@@ -191,6 +191,22 @@ fn with_no_ops_follower_behind_a_cut_link_takes_over_once_if_nobody_writes() {
     assert!(visit.has_said("Its log is up to date") && visit.has_said("A is refused"));
 }
 
+/// Without a no-op, neither log gets ahead of the other.
+#[test]
+fn ends_of_a_cut_link_that_depose_each_other_are_told_as_such_if_nobody_writes() {
+    let mut visit = Visit::at(0);
+    visit.act(|lab| *lab = Lab::with_default_run(Speed::AUTO));
+    visit.watch(800);
+    visit.act(|lab| lab.toggle_link(NodeId(1), NodeId(3)));
+    visit.watch(5_000);
+    assert!(
+        visit.leader().is_some_and(|(_, term)| term > 3),
+        "{:?}",
+        visit.leader()
+    );
+    assert!(visit.has_said("keeps changing"));
+}
+
 /// Whatever is cut, the page says that the cluster is in trouble only if it is, and its cure works.
 #[test]
 fn stuck_or_restless_cluster_is_told_and_cured() {
