@@ -481,7 +481,7 @@ mod tests {
             "password = 7531",
             "\"password\" = [\"7531\"]",
             "password: 7531hunter",
-            "pasword = \"7531hunter\"",
+            "secret = \"7531hunter\"",
             "name = \"a\" password = \"7531hunter\"",
         ] {
             let error = toml(format!("# a\r\n{line}\r\n{NODE}")).unwrap_err();
@@ -497,12 +497,9 @@ mod tests {
         std::fs::create_dir_all(root.join("node-1")).unwrap();
         std::fs::write(root.join("node-1/identity"), "").unwrap();
         for (text, part) in [
-            (
-                in_cluster("Pasword = hunter"),
-                "line 2 has the unknown key Pasword",
-            ),
-            (in_cluster("DataDirectroy = d"), "unknown key DataDirectroy"),
-            (in_cluster("Pasword = hunter\nDebug"), "unknown key Pasword"),
+            (in_cluster("Secret = hunter"), "line 2 has the unknown key Secret"),
+            (in_cluster("DataFolder = d"), "unknown key DataFolder"),
+            (in_cluster("Secret = hunter\nDebug"), "unknown key Secret"),
             (
                 in_cluster("password = hunter\nDebug\nNodeCount = 2"),
                 "line 3 is neither",
@@ -511,7 +508,7 @@ mod tests {
             (in_cluster("Password hunter=1"), "line 2 has"),
             (in_cluster("Password-hunter=1"), "line 2 has an unknown key"),
             (in_cluster("Password =\n  hunter:2"), "line 3 has an unknown key"),
-            (format!("{INI}[DEFAULT]\nPasword = hunter"), "unknown key Pasword"),
+            (format!("{INI}[DEFAULT]\nSecret = hunter"), "unknown key Secret"),
             (format!("{INI}Password = hunter"), "only in the section [Cluster]"),
             (
                 format!("Password = hunter\n{INI}"),
