@@ -64,7 +64,9 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
     let is_click_told = ["You ", "client sends"]
         .iter()
         .any(|words| lab.caption().says.contains(words));
-    let (mut has_election, mut has_commit, mut has_failover) = (sentence >= 4, sentence == 7, false);
+    let mut has_election = sentence >= 4;
+    let mut has_commit = sentence == 7;
+    let mut has_failover = false;
     for number in 0..FRAMES_MAX {
         let (caption, leader) = (lab.caption(), lab.cluster().leader());
         let announces = ["is the leader", "is leader of term", "takes over"]
