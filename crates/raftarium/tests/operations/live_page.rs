@@ -360,7 +360,7 @@ fn page_gets_an_error_with_the_cause_if_nodes_refuse_to_send_tapes() {
     let body = String::from_utf8_lossy(&body);
     assert_eq!(status, 409, "{body}");
     assert!(
-        body.contains("node 1 runs, but does not send its tape: send the password"),
+        body.contains("node 1 runs, but does not send its tape: the node needs another `password`"),
         "{body}"
     );
 }
