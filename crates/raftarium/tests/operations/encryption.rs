@@ -108,10 +108,9 @@ fn expired_certificate_is_reported_and_replaced() {
     let mut cluster = configured("expired", "");
     cluster.run("certs --days 20");
     expire(&cluster.directory.join("certs"));
-    for node in 1..=3 {
-        cluster.start_node(node);
-    }
+    (1..=2).for_each(|node| cluster.start_node(node));
     set_x(&cluster, 1);
+    cluster.start_node(3);
     cluster.wait_for_log(&[1], "certs/node-1.pem is valid until 2");
     cluster.wait_for_log(
         &[3],
@@ -141,10 +140,9 @@ fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
     for file in ["cluster.toml", "foreign.toml"] {
         certs(&cluster, file);
     }
-    for (node, file) in [(1, "cluster.toml"), (2, "cluster.toml"), (3, "foreign.toml")] {
-        cluster.start_node_with(node, file);
-    }
+    (1..=2).for_each(|node| cluster.start_node(node));
     set_x(&cluster, 1);
+    cluster.start_node_with(3, "foreign.toml");
     cluster.wait_for_log(&[1, 2], "the certificate of node 3 is from another authority");
     cluster.kill(3);
     cluster.start_node(3);
