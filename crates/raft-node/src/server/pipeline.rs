@@ -14,8 +14,8 @@ use tokio::time::Instant;
 pub(super) struct Pipeline {
     limit: Duration,
     presence: Arc<Presence>,
-    /// The error for the remaining commands, and the time of the failure that has caused it.
-    rejection: Option<(RequestError, Instant)>,
+    /// The error for the remaining commands.
+    rejection: Option<RequestError>,
 }
 
 impl Pipeline {
@@ -27,16 +27,13 @@ impl Pipeline {
         }
     }
 
-    /// Returns since when commands are rejected, unless that lasts until the node has stopped.
-    pub(super) const fn failed_at(&self) -> Option<Instant> {
-        match self.rejection {
-            None | Some((RequestError::Stopping, _)) => None,
-            Some((_, at)) => Some(at),
-        }
+    /// Returns whether commands are rejected, and not because the node is stopping.
+    pub(super) const fn has_failed(&self) -> bool {
+        !matches!(self.rejection, None | Some(RequestError::Stopping))
     }
 
     pub(super) const fn has_met_stop(&self) -> bool {
-        matches!(self.rejection, Some((RequestError::Stopping, _)))
+        matches!(self.rejection, Some(RequestError::Stopping))
     }
 
     /// Runs a request, unless the commands are being rejected. `request` must do nothing until it is polled.
@@ -44,7 +41,7 @@ impl Pipeline {
         &mut self,
         request: impl Future<Output = Result<T, RequestError>>,
     ) -> Result<T, RequestError> {
-        if let Some((error, _)) = &self.rejection {
+        if let Some(error) = &self.rejection {
             return Err(error.clone());
         }
         let started = Instant::now();
@@ -52,14 +49,13 @@ impl Pipeline {
         self.presence.end_request();
         let has_timed_out = started.elapsed() >= self.limit;
         // A rejected command certainly has no effect, even if the outcome of this one is unknown.
-        let rejection = match &answer {
+        self.rejection = match &answer {
             Err(RequestError::Stopping | RequestError::Stopped) => Some(RequestError::Stopping),
             Err(error) if has_timed_out && error.is_safe_to_repeat() => Some(error.clone()),
             Err(_) if has_timed_out => Some(RequestError::NoLeader),
             Err(RequestError::Unknown) => Some(RequestError::NotApplied),
             _ => None,
         };
-        self.rejection = rejection.map(|error| (error, Instant::now()));
         answer
     }
 

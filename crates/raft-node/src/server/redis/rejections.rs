@@ -8,25 +8,30 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{Instant, sleep};
 
-/// For this time after the failure, full packets count as one pipeline. A busy client may never send a small one.
-const PACKETS_TIMEOUT: Duration = Duration::from_secs(1);
+/// A busy client may never send a small packet or make a long pause, so short pauses between commands add up to this.
+/// A long pipeline on a slow link has hardly any, because its packets end inside commands.
+const PAUSES_MAX: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 impl Connection {
     /// Ends the rejections once the client has sent no further command. Call it before the replies are sent: what
     /// arrives after them may be a retry, which must be able to wait for a leader.
     pub(super) async fn end_rejections(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
-        if let Some(failed_at) = self.pipeline.failed_at() {
+        if self.pipeline.has_failed() {
             // Rejections are quicker than the network.
             let expects_packet =
-                socket.piece.bytes >= FULL_PACKET_BYTES_MIN && failed_at.elapsed() < PACKETS_TIMEOUT;
+                socket.piece.bytes >= FULL_PACKET_BYTES_MIN && self.rejection_pauses < PAUSES_MAX;
             let wait = if expects_packet {
                 NEXT_PACKET_WAIT
             } else {
                 Duration::ZERO
             };
+            let started = Instant::now();
             if self.stays_quiet(socket, wait).await {
                 self.pipeline.resume();
+                self.rejection_pauses = Duration::ZERO;
+            } else {
+                self.rejection_pauses = self.rejection_pauses.saturating_add(started.elapsed());
             }
         } else if self.pipeline.has_met_stop() && self.has_written {
             // A client that sends one pipeline after the other must pause, so that it can be sent away. The first that

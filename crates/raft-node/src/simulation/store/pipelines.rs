@@ -39,7 +39,7 @@ async fn leader_and_successor(cluster: &Cluster) -> Option<(NodeId, NodeId)> {
 fn no_write_of_a_pipeline_runs_behind_one_that_the_crash_of_the_leader_has_lost() {
     const WRITES: usize = 6_000;
     let unknown = Rc::new(Cell::new(0));
-    for seed in 0..sweep::cases(23) {
+    for seed in 0..2 * sweep::cases(23) {
         let unknown = unknown.clone();
         run_quietly(async move |cluster| {
             let random = Random::new(seed);
@@ -47,9 +47,14 @@ fn no_write_of_a_pipeline_runs_behind_one_that_the_crash_of_the_leader_has_lost(
             let (mut replies, mut writer) = connect(cluster, follower)?;
             let commands: Vec<_> = (0..WRITES).map(|key| format!("SET key-{key:04} 1\r\n")).collect();
             let send = async {
-                for piece in commands.chunks(random.pick(&[100, 400, WRITES])) {
-                    writer.write_all(piece.concat().as_bytes()).await.unwrap();
-                    sleep(random.millis(0..=10)).await;
+                // Pieces as a library sends them, or the packets of a link on which the pipeline takes three seconds.
+                let (piece_bytes, pause_ms) = match seed % 2 {
+                    0 => (commands[0].len() * random.pick(&[100, 400, WRITES]), 0..=10),
+                    _ => (1_350, 35..=45),
+                };
+                for piece in commands.concat().as_bytes().chunks(piece_bytes) {
+                    writer.write_all(piece).await.unwrap();
+                    sleep(random.millis(pause_ms.clone())).await;
                 }
             };
             let receive = async {
