@@ -264,6 +264,24 @@ fn engine_refuses_the_rest_of_a_batch_after_refusing_one_write() {
 }
 
 #[test]
+fn engine_gives_a_new_leader_none_of_a_batch_that_began_under_the_old_one() {
+    run_quietly(async move |cluster| {
+        let [leader, follower, successor] = roles(cluster)?;
+        let node = cluster.node(follower)?;
+        let write = Request::Tick.encode();
+        let wanted_at = node.now();
+        assert!(node.submit_wanted(&write, wanted_at).await.is_ok());
+        cluster.node(leader)?.transfer_leadership(successor).await.ok()?;
+        sleep(Duration::from_millis(10)).await;
+        assert!(node.now() - wanted_at < Duration::from_millis(100));
+        let rest = node.submit_wanted(&write, wanted_at).await;
+        assert_eq!(rest, Err(RequestError::NotApplied));
+        assert!(node.submit_wanted(&write, node.now()).await.is_ok());
+        Some(())
+    });
+}
+
+#[test]
 fn engine_returns_a_write_that_has_waited_too_long_in_its_queue() {
     run_quietly(async move |cluster| {
         let [leader, follower, _] = roles(cluster)?;
