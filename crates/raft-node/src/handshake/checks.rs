@@ -231,8 +231,8 @@ fn check_own_disk(
         "node {peer} knows node {node} with another disk, so this one is not the cluster's and could vote twice. Check \
          the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the \
          cluster, and add it under another number. Without a majority, keep the data of node {peer}, and build a new \
-         cluster with `salvage` or from a backup. Only if the cluster is meant to be new, is node {peer} left over from an \
-         earlier one: then stop it, and delete the data directory of node {node}"
+         cluster with `salvage` or from a backup. But if this cluster is meant to be new, node {peer} is left over from an \
+         earlier one: stop it, and delete the data directory of node {node}"
     ))))
 }
 

@@ -63,7 +63,7 @@ fn wiped_nodes_wait_for_the_last_disk_and_halt_when_it_returns() {
     cluster.start_node(4);
     for node in 1..=3 {
         assert_eq!(cluster.exit_status(node), Some(4));
-        cluster.wait_for_log(&[node], "meant to be new, is node 4 left over");
+        cluster.wait_for_log(&[node], "meant to be new, node 4 is left over");
     }
 }
 
