@@ -25,12 +25,11 @@ pub struct NodeState {
 
 impl<'a> StateColumn<'a> {
     /// Prefers the key of a command that the `sentences` name, then one that differs between nodes, then the last one
-    /// written.
+    /// written. Unless it is named, the counter of the routine writes comes last.
     pub fn new(cluster: &'a Cluster, sentences: &[Marked]) -> Self {
         let machines = || cluster.node_ids().filter_map(|node| machine(cluster, node));
         let ahead = cluster.node_ids().max_by_key(|node| cluster.applied(*node));
-        let latest = ahead.and_then(|node| Some(machine(cluster, node)?.latest()?.0));
-        let previous = ahead.and_then(|node| previous_key(cluster, node, latest?));
+        let recent = ahead.map(|node| recent_keys(cluster, node)).unwrap_or_default();
         let mut commands = Vec::new();
         for (text, noun) in sentences.iter().flat_map(Marked::pieces) {
             if noun == Some(Noun::Command) {
@@ -43,8 +42,8 @@ impl<'a> StateColumn<'a> {
             for (key, value) in machines().flat_map(Machine::iter) {
                 let told = commands.iter().take_while(|text| !has_key(text, key)).count();
                 let is_same = machines().all(|other| other.get(key) == Some(value));
-                let age = [latest, previous.as_deref()].map(|recent| Some(key) != recent);
-                let rank = (told, is_same, age, key);
+                let age = recent.iter().position(|recent| recent == key).unwrap_or(KEYS_MAX);
+                let rank = (told, is_counter(cluster, key), is_same, age, key);
                 if !keys.contains(&key) && best.is_none_or(|best| rank < best) {
                     best = Some(rank);
                 }
@@ -88,18 +87,44 @@ impl NodeState {
     }
 }
 
-/// Returns the key that a node has written before the `latest` one, if there is a choice.
-fn previous_key(cluster: &Cluster, node: NodeId, latest: &str) -> Option<String> {
-    machine(cluster, node)?.iter().nth(KEYS_MAX)?;
-    let mut indexes = (1..=cluster.applied(node)?.0).rev().take(SEARCHED_ENTRIES_MAX);
-    indexes.find_map(|index| match cluster.entry(node, Index(index))?.text {
-        EntryText::Command(command) if command.key() != latest => Some(command.key().to_owned()),
-        _ => None,
-    })
+fn is_counter(cluster: &Cluster, key: &str) -> bool {
+    key == raft_sim::traffic::KEY && cluster.has_routine_writes()
 }
 
-/// The tapes of real nodes do not contain their state machines.
-fn machine(cluster: &Cluster, node: NodeId) -> Option<&Machine> {
+/// Returns the keys that a node has written last, the latest first, without the counter.
+fn recent_keys(cluster: &Cluster, node: NodeId) -> Vec<String> {
+    let Some(machine) = machine(cluster, node) else {
+        return Vec::new();
+    };
+    let latest = machine.latest().map(|(key, _)| key.to_owned());
+    let choice = machine.iter().filter(|(key, _)| !is_counter(cluster, key));
+    // This runs in every frame, so search the log only if there is something to choose.
+    let searched = if choice.count() > 1 {
+        SEARCHED_ENTRIES_MAX
+    } else {
+        0
+    };
+    let applied = cluster.applied(node).unwrap_or_default();
+    let logged = (1..=applied.0).rev().take(searched).filter_map(|index| {
+        match cluster.entry(node, Index(index))?.text {
+            EntryText::Command(command) => Some(command.key().to_owned()),
+            _ => None,
+        }
+    });
+    let mut keys = Vec::new();
+    for key in latest.into_iter().chain(logged) {
+        if !is_counter(cluster, &key) && !keys.contains(&key) {
+            keys.push(key);
+        }
+        if keys.len() == KEYS_MAX {
+            break;
+        }
+    }
+    keys
+}
+
+/// Returns `None` for a stopped node. The tapes of real nodes do not contain their state machines either.
+pub fn machine(cluster: &Cluster, node: NodeId) -> Option<&Machine> {
     let is_known = cluster.applied(node).is_some() && !cluster.is_real();
     cluster.machine(node).filter(|_| is_known)
 }
@@ -181,5 +206,17 @@ mod tests {
         assert_eq!(rows(&cluster, None, 2), ["x=5, y=7", "x=5, y=7"]);
         let later = self::cluster(&["set x 5", "set y 7", "set n 1", "set n 2"], &[]);
         assert_eq!(rows(&later, None, 2)[0], "n=2, y=7 ...");
+    }
+
+    #[test]
+    fn counter_of_the_routine_writes_pushes_no_other_key_out_of_sight() {
+        let mut cluster = cluster(&["set a 1", "set y 2", "set x 8"], &[]);
+        cluster.act(crate::conditions::START_WRITING).unwrap();
+        for _ in 0..40 {
+            cluster.run_until(cluster.now().plus(Micros::from_millis(25)));
+            assert_eq!(rows(&cluster, None, 1), ["x=8 ...", "x=8 ..."]);
+            assert_eq!(rows(&cluster, None, 2)[0], "x=8, y=2 ...");
+        }
+        assert!(rows(&cluster, Some("n=1"), 1)[0].starts_with("n="));
     }
 }

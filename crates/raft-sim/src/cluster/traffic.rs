@@ -119,7 +119,9 @@ impl Cluster {
             if key == KEY && (1..=traffic.value).contains(value) && !traffic.typed.contains(value))
     }
 
-    pub(crate) const fn has_routine_writes(&self) -> bool {
+    /// Returns `true` once the client has sent a write by itself.
+    #[must_use]
+    pub const fn has_routine_writes(&self) -> bool {
         !self.traffic.submissions.is_empty()
     }
 

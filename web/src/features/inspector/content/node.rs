@@ -6,8 +6,10 @@ use crate::i18n::{self, Text};
 use crate::ui::geometry::decimal;
 use raft_lab::format::span;
 use raft_lab::story::entry::is_committed_elsewhere;
+use raft_lab::story::state_column::machine;
 use raft_lab::story::why::Question;
 use raft_lab::texts as lab_texts;
+use raft_sim::kv::Machine;
 use raft_sim::raft::{PeerStatus, ProgressState};
 use raft_sim::{
     Cluster, Instant, LogId, Micros, NodeId, NodeView, Observed, Role, Running, Status, node_name,
@@ -66,7 +68,7 @@ pub(crate) fn node_card(cluster: &Cluster, node: &NodeView) -> NodeCard {
         ("log", texts::LOG.now(), log(cluster, node)),
         ("members", texts::MEMBERS.now(), members(cluster, status)),
         ("waiting", texts::IN_PROGRESS.now(), waiting(cluster, node)),
-        ("machine", texts::DATA.now(), state_machine(node)),
+        ("machine", texts::DATA.now(), state_machine(cluster, node)),
     ];
     let shown = groups.into_iter().filter(|(.., rows)| !rows.is_empty());
     NodeCard {
@@ -287,16 +289,16 @@ fn waiting(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     rows
 }
 
-/// Key of the latest applied command with its value, and the number of client sessions.
-fn state_machine(node: &NodeView) -> Vec<Row> {
-    let value = node.value.as_ref().map(|(key, value)| {
-        let text = value.map_or_else(|| i18n::deleted(key), |value| format!("{key} = {value}"));
-        Row::new(i18n::VALUE, text).asked(Question::Applied(node.id))
-    });
+/// All keys with their values, and the number of client sessions.
+fn state_machine(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
+    let pairs = machine(cluster, node.id).into_iter().flat_map(Machine::iter);
+    let pairs: Vec<_> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
+    let values = (!pairs.is_empty())
+        .then(|| Row::new(i18n::VALUES, pairs.join(", ")).asked(Question::Applied(node.id)));
     let sessions = node
         .sessions
         .map(|sessions| Row::new(texts::SESSIONS, sessions.to_string()));
-    value.into_iter().chain(sessions).collect()
+    values.into_iter().chain(sessions).collect()
 }
 
 fn status_text(node: &NodeView) -> String {
