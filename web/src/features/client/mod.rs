@@ -2,6 +2,7 @@
 
 pub mod content;
 pub mod list;
+mod notation;
 pub mod state;
 pub mod submit;
 pub mod texts;

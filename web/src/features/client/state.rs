@@ -2,7 +2,8 @@
 
 use crate::browser;
 use crate::features::client::content::Submission;
-use crate::features::client::submit::{SubmitForm, close_popup, expand_command};
+use crate::features::client::notation::expand_command;
+use crate::features::client::submit::{SubmitForm, close_popup};
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::i18n;
@@ -12,19 +13,20 @@ use raft_lab::command::Command;
 use raft_lab::topology::recipient::Recipient;
 use raft_sim::{NodeId, letter};
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, HtmlSelectElement};
+use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 #[derive(Debug)]
 pub enum Msg {
     Submit(String, Recipient),
+    Typed,
     ClearError,
 }
 
 pub struct CommandForm {
     field: NodeRef,
-    /// Number of commands that the cluster has taken.
-    accepted_count: u32,
+    /// An empty field sends its example, until the user has typed or sent something.
+    sends_example: bool,
     /// Why the last command was invalid.
     error: Option<String>,
     send: Callback<Msg>,
@@ -34,7 +36,7 @@ impl CommandForm {
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             field: NodeRef::default(),
-            accepted_count: 0,
+            sends_example: true,
             error: None,
             send,
         }
@@ -51,24 +53,32 @@ impl CommandForm {
 
     fn submit(&mut self, msg: Msg, lab: &mut Lab) -> Reply {
         let had_error = self.error.take().is_some();
-        let Msg::Submit(command, recipient) = msg else {
+        self.sends_example &= !matches!(msg, Msg::Typed);
+        let Msg::Submit(typed, recipient) = msg else {
             return Reply::render_if(had_error);
         };
-        // Reject `delete` without a key, because the cluster would treat it as `delete x`.
-        let expanded = match command.trim().eq_ignore_ascii_case("delete") {
-            true => Err(i18n::DELETE_NEEDS_KEY.into()),
-            false => expand_command(&command),
+        let expanded = match (typed.trim().is_empty(), self.sends_example) {
+            (false, _) => expand_command(&typed),
+            (true, true) => Ok(i18n::COMMAND_EXAMPLE.into()),
+            (true, false) => {
+                self.focus();
+                return Reply::render_if(had_error);
+            }
         };
         let Ok(command) = expanded else {
             self.error = expanded.err();
             return Reply::RENDER;
         };
         let is_accepted = client::submit(lab, &command, recipient);
-        self.accepted_count += u32::from(is_accepted);
         if !is_accepted && lab.notice().is_some_and(|notice| notice.is_error) {
             self.error = lab.set_notice(None).map(|notice| notice.text);
         }
         if is_accepted {
+            self.sends_example = false;
+            // A second Enter can come before the next render.
+            self.field
+                .cast::<HtmlInputElement>()
+                .inspect(|field| field.set_value(""));
             close_popup();
         }
         // On a phone, the keyboard and the choice of a node would cover the caption.
@@ -115,7 +125,7 @@ impl CommandForm {
             return html! {};
         }
         html! {
-            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} accepted_count={self.accepted_count} {is_popup}
+            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} oninput={self.send.reform(|()| Msg::Typed)} {is_popup}
                         error={self.error.clone()} onclear={self.send.reform(|()| Msg::ClearError)} field={self.field.clone()}
                         onsubmit={self.send.reform(|(command, node)| Msg::Submit(command, node))} />
         }

@@ -17,11 +17,10 @@ pub struct SubmitFormProps {
     /// Number of nodes in the cluster.
     pub nodes: u32,
     pub last: Option<Submission>,
-    /// Number of accepted commands. When this number increases, the command field is cleared.
-    pub accepted_count: u32,
     /// Why the last command was invalid. It stands at the field until the user types or leaves.
     pub error: Option<String>,
     pub onclear: Callback<()>,
+    pub oninput: Callback<()>,
     /// True if the form is in sight only while it has the focus.
     pub is_popup: bool,
     /// Reference to the command field, so that a keyboard shortcut can focus it.
@@ -33,14 +32,6 @@ pub struct SubmitFormProps {
 #[component]
 pub fn SubmitForm(props: &SubmitFormProps) -> Html {
     let node = use_node_ref();
-    {
-        let field = props.field.clone();
-        use_effect_with(props.accepted_count, move |accepted_count| {
-            if let (Some(field), true) = (field.cast::<HtmlInputElement>(), *accepted_count > 0) {
-                field.set_value("");
-            }
-        });
-    }
     let onsubmit = {
         let (field, node, submit) = (props.field.clone(), node.clone(), props.onsubmit.clone());
         Callback::from(move |event: SubmitEvent| {
@@ -56,9 +47,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                 "follower" => Recipient::Follower,
                 name => crate::stage::pointer::node(name).map_or(Recipient::Leader, Recipient::Node),
             };
-            // If the field is empty, send the example from its placeholder.
-            let written = Some(field.value()).filter(|text| !text.trim().is_empty());
-            submit.emit((written.unwrap_or_else(|| field.placeholder()), recipient));
+            submit.emit((field.value(), recipient));
         })
     };
     // Safari gives a button no focus, so a popup would close between the press and the click.
@@ -68,7 +57,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
             <input ref={props.field.clone()} class="field command-field" translate="no" type="text" data-field="command"
                    aria-label={i18n::COMMAND_FIELD.now()} placeholder={i18n::COMMAND_EXAMPLE.now()} autocomplete="off"
                    autocapitalize="off" autocorrect="off" spellcheck="false" enterkeyhint="send"
-                   aria-invalid={props.error.as_ref().map(|_| "true")} oninput={props.onclear.reform(|_| ())} onblur={props.onclear.reform(|_| ())} />
+                   aria-invalid={props.error.as_ref().map(|_| "true")} oninput={props.oninput.reform(|_| ())} onblur={props.onclear.reform(|_| ())} />
             <button class="button strong" data-command="submit" onmousedown={keep_focus.clone()}>{ texts::SEND.now() }</button>
             <div class="submit-choices" translate="no">
                 <select ref={node} class="field" data-field="node" aria-label={i18n::NODE_FIELD.now()}>
@@ -101,55 +90,5 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
 pub(super) fn close_popup() {
     if browser::element("[data-popup]:focus-within").is_some() {
         browser::element("[data-client]").inspect(focus);
-    }
-}
-
-/// Translates the notation of the log board: `x=5`, `x+2` and `x-2`. Its errors are given here, because the cluster's
-/// would speak of `set` and `add`.
-pub(super) fn expand_command(text: &str) -> Result<String, String> {
-    let is_word = |word: &str| !word.is_empty() && !word.contains(char::is_whitespace);
-    let typed = text.trim();
-    let Some(at) = typed.find('=').or_else(|| typed.rfind(['+', '-'])) else {
-        return Ok(text.to_owned());
-    };
-    let (key, signed) = typed.split_at(at);
-    let (sign, value) = signed.split_at(1);
-    let key = if sign == "=" { key.trim_end() } else { key };
-    match (sign, value.trim_start()) {
-        _ if !is_word(key) => Ok(text.to_owned()),
-        ("=", value) if is_word(value) => Ok(format!("set {key} {value}")),
-        ("=", _) | (_, "") => Err(texts::number_after(key, sign)),
-        _ => {
-            Ok((signed.parse::<i64>())
-                .map_or_else(|_| text.to_owned(), |amount| format!("add {key} {amount}")))
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::expand_command;
-
-    #[test]
-    fn command_may_be_written_as_the_board_shows_it() {
-        assert_eq!(expand_command("x=5").unwrap(), "set x 5");
-        assert_eq!(expand_command(" x = -5 ").unwrap(), "set x -5");
-        assert_eq!(expand_command("x+2").unwrap(), "add x 2");
-        assert_eq!(expand_command("my-key-2").unwrap(), "add my-key -2");
-        for unchanged in ["add x -2", "set -5", "get a=b", "=5", "my-key"] {
-            assert_eq!(expand_command(unchanged).unwrap(), unchanged);
-        }
-    }
-
-    #[test]
-    fn error_in_the_notation_of_the_board_is_told_in_that_notation() {
-        for (typed, example) in [
-            ("y=", "y=5."),
-            ("y = 1 2", "y=5."),
-            ("y+", "y+5."),
-            ("y-", "y-5."),
-        ] {
-            assert!(expand_command(typed).unwrap_err().ends_with(example), "{typed}");
-        }
     }
 }

@@ -22,6 +22,11 @@ pub fn number_after(key: &str, sign: &str) -> String {
     )
 }
 
+pub const UNKNOWN_OPERATOR: Text = Text::new(
+    "A command can set or add: write x=5, x+2 or x-2.",
+    "Ein Befehl kann setzen oder addieren: Schreibe x=5, x+2 oder x-2.",
+);
+
 pub fn to_node(node: Letter) -> String {
     say!("to: {node}", "an: {node}")
 }
@@ -37,6 +42,10 @@ pub fn no_answer(node: Letter, silence: NoAnswerReason, again: Option<&str>) -> 
         Some(at) => say!("{why}; retry at {at}", "{why}; nächster Versuch bei {at}"),
         None => why,
     }
+}
+
+pub fn waits_for(command: &str) -> String {
+    say!("waits for {command}", "wartet auf {command}")
 }
 
 pub fn committed(answer: &str) -> String {
