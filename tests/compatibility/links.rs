@@ -361,6 +361,15 @@ fn submitted_once() -> Recording {
     })
 }
 
+fn enqueued() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let node = then(1_500, vec![]).leader().expect("a leader");
+        let commands = ["set y 1", "add y 5", "get y"].map(str::to_owned);
+        then(30, commands.map(|command| Action::Enqueue { command }).into());
+        then(2_500, vec![Action::Stop { node }]);
+    })
+}
+
 fn rewritten_rule() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let (rule, text) = (raft_sim::edits::RuleName::Commit, "copies == nodes".to_owned());
@@ -513,6 +522,12 @@ fn new_links() -> Vec<NewLink> {
             "submitted-once",
             "a second client's only write is replaced when a split heals",
             submitted_once(),
+            None,
+        ),
+        (
+            "enqueued",
+            "three commands wait for each other through a failover",
+            enqueued(),
             None,
         ),
         (

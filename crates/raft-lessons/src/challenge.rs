@@ -102,7 +102,7 @@ impl Kind {
             | Action::Suspend { .. }
             | Action::Unsuspend { .. } => Self::Pause,
             Action::TimeOut { .. } | Action::ForgetLeader { .. } => Self::TimeOut,
-            Action::Submit { .. } => Self::Submit,
+            Action::Submit { .. } | Action::Enqueue { .. } => Self::Submit,
             Action::AddNode
             | Action::ChangeMembers { .. }
             | Action::ChangeMembersChecked { .. }

@@ -324,6 +324,25 @@ pub enum Action {
         /// The request as typed, such as `set x 3`.
         command: String,
     },
+    /// Let the client send a request to the leader once its earlier ones have their answers, so that they take effect in
+    /// order. It does not wait for routine writes, or for a second client.
+    Enqueue {
+        /// The request as typed, such as `add x 2`.
+        command: String,
+    },
+}
+
+impl Action {
+    /// Returns the request that this action gives to a client, as it was typed.
+    #[must_use]
+    pub fn request(&self) -> Option<&str> {
+        match self {
+            Self::Submit { command, .. } | Self::SubmitOnce { command, .. } | Self::Enqueue { command } => {
+                Some(command)
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The state of a node's process.

@@ -27,6 +27,8 @@ pub(crate) struct ClientSvg {
     body: Element,
     touch_target: Element,
     sign: Element,
+    /// Stands in place of the sign while commands are queued.
+    queued: Element,
     name: Element,
     label_group: Element,
     command: Element,
@@ -49,6 +51,9 @@ impl ClientSvg {
         let touch_target = add(&group, "rect", "client-target");
         let body = add(&group, "rect", "client-body");
         let sign = add(&group, "path", "client-sign");
+        let queued = add(&group, "text", "client-name");
+        set(&queued, "data-queued", "");
+        set(&queued, "text-anchor", "middle");
         let name = add(&group, "text", "client-name");
         name.set_text_content(Some(&if is_second {
             texts::SECOND_CLIENT
@@ -66,6 +71,7 @@ impl ClientSvg {
             body,
             touch_target,
             sign,
+            queued,
             name,
             command,
             label_group,
@@ -112,7 +118,12 @@ impl ClientSvg {
         );
         let name = Point::new(body.left + font * 0.85, middle + font * 0.35);
         let command = Point::new(label.left + 2.0, label.top + font);
-        for (text, at) in [(&self.name, name), (&self.command, command)] {
+        let queued = Point::new(body.right - font * 1.15, name.y);
+        for (text, at) in [
+            (&self.name, name),
+            (&self.queued, queued),
+            (&self.command, command),
+        ] {
             for (name, value) in [("x", at.x), ("y", at.y), ("font-size", font)] {
                 set_number(text, name, value);
             }
@@ -159,7 +170,9 @@ impl ClientSvg {
             ClientState::Failed => ("failed", "M-3 -3l6 6M3 -3l-6 6"),
         };
         set(&self.group, "data-state", state);
-        set(&self.sign, "d", sign);
+        let queued = (mark.queued > 0).then(|| format!("+{}", mark.queued));
+        set(&self.sign, "d", if queued.is_some() { "" } else { sign });
+        self.queued.set_text_content(queued.as_deref());
         let name = match self.is_second {
             true => texts::second_client_label(&mark.command, mark.state),
             false => i18n::client_label(&mark.command, mark.open),

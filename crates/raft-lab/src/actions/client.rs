@@ -1,5 +1,8 @@
 //! What the visitor tells the client to do.
 
+#[cfg(test)]
+mod order_tests;
+
 use crate::Lab;
 use crate::conditions::START_WRITING;
 use crate::topology::islands::islands;
@@ -7,11 +10,24 @@ use crate::topology::recipient::Recipient;
 use raft_sim::Action;
 
 /// Sends a typed command. Returns `false` if it is refused; a notice then gives the reason.
+///
+/// One for the leader waits for the answers to earlier ones. One for a chosen node goes at once, and so do those of a
+/// lesson, which may need several at a time.
 pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
-    lab.act(Action::Submit {
-        node: to.node(lab.cluster()),
-        command: command.to_owned(),
-    })
+    let cluster = lab.cluster();
+    let command = command.to_owned();
+    // A client that never retries may never get the earlier answer.
+    let keeps_order = to == Recipient::Leader
+        && !lab.is_in_lesson()
+        && !cluster.is_real()
+        && cluster.settings().client.retry_after.is_some();
+    let action = if keeps_order && cluster.head_of_queue().is_some() {
+        Action::Enqueue { command }
+    } else {
+        let node = to.node(cluster);
+        Action::Submit { node, command }
+    };
+    lab.act(action)
 }
 
 /// Starts or ends the routine writes. Returns `false` if a lesson refuses that.

@@ -57,10 +57,9 @@ pub fn outage(journal: &Journal, resumed: &Record, since: Instant) -> BTreeSet<E
     let (mut has_commit, mut leader, mut has_timeout) = (false, None, false);
     for record in before.take_while(|record| record.at.plus(ANSWER_TRANSIT_MAX) >= since) {
         let is_step = match &record.what {
-            EventKind::Acted(action) => !matches!(
-                action,
-                Action::Submit { .. } | Action::SubmitOnce { .. } | Action::Configure { .. }
-            ),
+            EventKind::Acted(action) => {
+                action.request().is_none() && !matches!(action, Action::Configure { .. })
+            }
             EventKind::Node(Event::Committed {
                 why: CommitReason::Majority { .. },
                 ..

@@ -155,7 +155,7 @@ impl Scanner<'_> {
             self.delayed.push(*name);
         }
         // These are told by what they lead to.
-        if !matches!(action, Action::Submit { .. } | Action::TimeOut { .. }) {
+        if action.request().is_none() && !matches!(action, Action::TimeOut { .. }) {
             self.facts.list.extend(of_action(
                 cluster,
                 self.facts.last,

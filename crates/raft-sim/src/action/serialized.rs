@@ -95,6 +95,7 @@ action_kinds! {
     StartTowardsLogs { logs: logs },
     Figure2Only,
     SubmitOnce { node: node, command: command },
+    Enqueue { command: command },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

@@ -24,7 +24,7 @@ impl Cluster {
         self.switch_to_simulation();
         let event = self.record(None, EventKind::Acted(action.clone()), Causes::NONE);
         let causes = Causes::one(event);
-        if !matches!(action, Action::Submit { .. } | Action::SubmitOnce { .. }) {
+        if action.request().is_none() {
             self.traffic.disturb();
         }
         match action {
@@ -71,6 +71,12 @@ impl Cluster {
                 if let Ok(ask) = ClientRequest::parse(&command) {
                     self.traffic.note_typed(&ask);
                     self.submit_once(ask, node, event);
+                }
+            }
+            Action::Enqueue { command } => {
+                if let Ok(ask) = ClientRequest::parse(&command) {
+                    self.traffic.note_typed(&ask);
+                    self.enqueue(ask, event);
                 }
             }
             Action::DropMessage { name } => {

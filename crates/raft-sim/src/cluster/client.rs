@@ -6,6 +6,7 @@
 //! it as never applied only after all attempts have failed.
 
 mod answers;
+mod queue;
 mod requests;
 
 use super::journal::{AskReason, Causes};

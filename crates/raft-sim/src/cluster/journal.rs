@@ -337,6 +337,8 @@ pub enum AskReason {
     Routine,
     /// A second client sends its only request: see [`SplitClients`](crate::Action::SplitClients).
     SecondClient,
+    /// The request has waited for the answers to earlier ones: see [`Enqueue`](crate::Action::Enqueue).
+    Queue,
 }
 
 /// Events that caused another event, in ascending order. One or two causes, the usual case, need no

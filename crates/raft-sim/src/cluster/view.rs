@@ -244,6 +244,8 @@ pub struct SubmissionView<'a> {
 pub enum SubmissionState {
     /// The request is in flight or was lost; the client cannot tell which.
     Travelling,
+    /// The request waits for the answers to earlier ones: see [`Enqueue`](crate::Action::Enqueue).
+    Queued,
     /// The request waits until the client's session is open and has room for it.
     Registering,
     /// A follower forwarded the request to its leader and waits for the outcome.
@@ -267,7 +269,7 @@ pub enum SubmissionState {
     },
     /// The command was applied.
     Done {
-        /// Entry that holds the command.
+        /// Entry that holds the command. If a session has skipped a later copy, this is the one that took effect.
         entry: LogId,
         /// Answer of the state machine.
         answer: Answer,

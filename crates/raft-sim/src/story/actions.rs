@@ -78,6 +78,13 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
                 name(node)
             ),
         ),
+        Action::Enqueue { command: text } => (
+            command(text),
+            say(
+                "joins the client's queue",
+                "kommt in die Warteschlange des Clients",
+            ),
+        ),
         Action::DropMessage { name } => (message(language, *name), say("is dropped", "wird verworfen")),
         Action::DeliverMessage { name } => (
             message(language, *name),

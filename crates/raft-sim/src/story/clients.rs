@@ -371,6 +371,10 @@ fn ask_reason(language: Language, why: AskReason, command: &str) -> &'static str
             "a second client is on this side of the split",
             "auf dieser Seite der Trennung ist ein zweiter Client",
         ),
+        AskReason::Queue => (
+            "the earlier commands have their answers",
+            "die früheren Befehle haben ihre Antwort",
+        ),
         AskReason::Hint => (
             "the previous node named this one as leader",
             "der vorige Knoten hat diesen als Leader genannt",

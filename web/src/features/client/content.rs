@@ -129,6 +129,7 @@ fn progress(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood
             None if cluster.is_edited() => (texts::NOT_COMMITTED.to_owned(), Mood::Open),
             None => (i18n::waiting(node, entry.index.0), Mood::Open),
         },
+        SubmissionState::Queued => (waits_for_earlier(cluster), Mood::Open),
         SubmissionState::Registering => (i18n::REGISTERING.to_owned(), Mood::Open),
         SubmissionState::PassedOn { to } => (i18n::forwarded(node, node_name(*to)), Mood::Open),
         SubmissionState::Reading => (i18n::reading(node), Mood::Open),
@@ -142,6 +143,12 @@ fn progress(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood
         SubmissionState::Superseded { by, .. } => (i18n::superseded(by.0), Mood::Bad),
         SubmissionState::Unknown { .. } => (i18n::OUTCOME_UNKNOWN.to_owned(), Mood::Bad),
     }
+}
+
+fn waits_for_earlier(cluster: &Cluster) -> String {
+    let head = cluster.head_of_queue();
+    let head = cluster.submissions().find(|one| Some(one.id) == head);
+    texts::waits_for(&head.map(|head| head.command.to_string()).unwrap_or_default())
 }
 
 /// Returns `true` if the command is committed, but the state machine has rejected it.

@@ -36,7 +36,7 @@ pub const AUTO_SPEED: Text = Text::new("reading pace", "Lesetempo");
 /// The label below the mark of an action: a command or `split`. Other actions have no label.
 pub fn mark(action: &Action) -> String {
     match action {
-        Action::Submit { command, .. } => match ClientRequest::parse(command) {
+        Action::Submit { command, .. } | Action::Enqueue { command } => match ClientRequest::parse(command) {
             Ok(ClientRequest::Command(command)) => {
                 shortened(&short(&EntryText::Command(command)), COMMAND_CHARS_MAX)
             }

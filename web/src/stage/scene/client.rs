@@ -22,6 +22,8 @@ pub struct ClientMark {
     pub state: ClientState,
     /// The number of commands without a final outcome.
     pub open: usize,
+    /// Those of them that wait for the answers to earlier ones.
+    pub queued: usize,
     pub is_routine: bool,
     /// How long the client has waited, once that is longer than usual.
     pub wait: Option<String>,
@@ -45,7 +47,8 @@ impl ClientMark {
     /// Shows what the client waits for: a typed command, or else its latest request.
     pub(super) fn current(cluster: &Cluster, shows_latest: bool) -> Self {
         let own = || (cluster.submissions()).filter(|one| Some(one.id) != cluster.second_client());
-        let shown = own().max_by_key(|one| {
+        let is_queued = |one: &SubmissionView<'_>| matches!(one.state, SubmissionState::Queued);
+        let shown = own().filter(|one| !is_queued(one)).max_by_key(|one| {
             let is_open = !one.state.is_settled() && !shows_latest;
             (is_open && !cluster.is_routine(one.id), is_open)
         });
@@ -58,6 +61,7 @@ impl ClientMark {
         let mark = Self::with_wait(shown, cluster);
         Self {
             open: own().filter(|one| !one.state.is_settled()).count(),
+            queued: own().filter(is_queued).count(),
             is_routine,
             node: mark.node.filter(|_| !is_beyond_wall),
             ..mark

@@ -68,8 +68,8 @@ impl UserAction {
             // The first only tells the simulator to check liveness. `Traffic` tells the others.
             Action::AwaitLife { .. } | Action::StopWriting | Action::SplitClients => return None,
             _ if starts_writing(action) => return None,
-            // The request that follows the first begins its line. The second is a setting of the run.
-            Action::SubmitOnce { .. } | Action::Figure2Only => return None,
+            // A request's line begins when it is sent. The last is a setting of the run.
+            Action::SubmitOnce { .. } | Action::Enqueue { .. } | Action::Figure2Only => return None,
             Action::Stop { node }
             | Action::ShutDown { node }
             | Action::Pause { node }

@@ -75,11 +75,10 @@ impl EndedFault {
             },
             Action::CutBoth { a, b } if are_followers([a, b], network) => return network.ended_fault,
             Action::Stop { node } if is_spare(node, network) => return network.ended_fault,
+            _ if action.request().is_some() => return network.ended_fault,
             Action::MendAll
             | Action::MendBoth { .. }
             | Action::Restart { .. }
-            | Action::Submit { .. }
-            | Action::SubmitOnce { .. }
             | Action::Configure { .. }
             | Action::KeepWriting { .. }
             | Action::StopWriting => return network.ended_fault,

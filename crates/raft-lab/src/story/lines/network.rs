@@ -162,9 +162,7 @@ impl Network {
             self.ended_fault = None;
         }
         match (&record.what, record.node) {
-            (EventKind::Acted(action), _)
-                if !matches!(action, Action::Submit { .. } | Action::SubmitOnce { .. }) =>
-            {
+            (EventKind::Acted(action), _) if action.request().is_none() => {
                 if record.at.since(self.unrest.since.max(self.followed_at)) >= QUIET_MIN {
                     self.unrest.has_told_commit = true;
                     self.unrest.has_told_tails = true;

@@ -43,8 +43,8 @@ pub(super) fn caption(facts: &Facts<'_>, changes: &[Change], outputs: &[String])
         .or_else(|| description.why.as_deref().map(marked))
         .or_else(|| meaning_of_action(facts));
     Caption {
-        says: match facts.main.what {
-            EventKind::Acted(Action::Submit { .. } | Action::SubmitOnce { .. }) => {
+        says: match &facts.main.what {
+            EventKind::Acted(action) if action.request().is_some() => {
                 format!("{subject} {says}.")
             }
             _ => with_capital(&format!("{subject} {says}.")),
@@ -272,8 +272,10 @@ fn reason_of_message(facts: &Facts<'_>, changes: &[Change], outputs: &[String]) 
             ..
         } => texts::NEXT_WRITE,
         EventKind::Asked {
-            why: AskReason::Told, ..
+            why: AskReason::Told | AskReason::Queue,
+            ..
         } => texts::WAITS_FOR_ANSWER,
+        EventKind::Acted(Action::Enqueue { .. }) => texts::WAITS_FOR_EARLIER,
         EventKind::Answered { .. } => return Some(texts::has_answered(&sender(facts)?)),
         EventKind::Applied { .. } if matches!(facts.input.what, EventKind::Flushed { .. }) => {
             texts::APPLIES_AFTER_DISK

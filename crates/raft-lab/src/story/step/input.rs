@@ -8,7 +8,7 @@ use crate::story::entry;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendReply, Message};
 use raft_sim::{
-    Action, Cluster, Event, EventKind, MessageKind, Observed, Packet, PacketKind, Role, SubmissionId,
+    Cluster, Event, EventKind, MessageKind, Observed, Packet, PacketKind, Role, SubmissionId,
     node_name,
 };
 
@@ -70,9 +70,7 @@ pub(super) fn title(facts: &Facts<'_>) -> String {
             &node_name(*node).to_string(),
         ),
         // A command keeps its case.
-        EventKind::Acted(Action::Submit { .. } | Action::SubmitOnce { .. }) => {
-            i18n::describe(facts.input).title()
-        }
+        EventKind::Acted(action) if action.request().is_some() => i18n::describe(facts.input).title(),
         _ => with_capital(&i18n::describe(facts.input).title()),
     }
 }

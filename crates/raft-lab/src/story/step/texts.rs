@@ -289,6 +289,10 @@ pub(super) const CUT_LOSES_MESSAGES: Text = Text::new(
 );
 pub(super) const WAITS_FOR_ANSWER: Text =
     Text::new("it now waits for the answer", "er wartet nun auf die Antwort");
+pub(super) const WAITS_FOR_EARLIER: Text = Text::new(
+    "it is sent once the earlier commands have their answers",
+    "er wird gesendet, sobald die früheren Befehle ihre Antwort haben",
+);
 pub(super) const APPLIES_AFTER_DISK: Text = Text::new(
     "that is committed, and now on its disk",
     "das ist committet und nun auf seiner Platte",

@@ -68,6 +68,7 @@ impl Cluster {
                 ClientRequest::parse(command)?;
                 Ok(())
             }
+            Action::Enqueue { command } => Ok(ClientRequest::parse(command).map(drop)?),
             Action::DropMessage { name }
             | Action::DeliverMessage { name }
             | Action::DuplicateMessage { name } => self.check_in_flight(*name),

@@ -8,7 +8,8 @@ use crate::cluster::view::SubmissionState;
 use crate::fingerprint::Tag;
 use crate::id::{EventId, SubmissionId};
 use crate::kv::{ApplyOutcome, ClientRequest};
-use raft::{ClientId, NodeId};
+use raft::sessions::Request;
+use raft::{ClientId, Index, LogId, NodeId, Payload};
 
 impl Cluster {
     /// Handles an answer at the client. A result settles the submission, even if it answers an earlier
@@ -52,18 +53,28 @@ impl Cluster {
                 ..
             } if is_second => return self.give_up(submission, event),
             RequestOutcome::Applied { entry, output } => match output {
-                ApplyOutcome::Answer(answer) => (
-                    SubmissionState::Done {
-                        entry: *entry,
-                        answer: answer.clone(),
-                        at: now,
-                    },
-                    EventKind::Answered {
-                        submission,
-                        entry: *entry,
-                        answer: answer.clone(),
-                    },
-                ),
+                ApplyOutcome::Answer(answer) => {
+                    let may_be_copy = tracked.attempts > 1
+                        && tracked.session_serial.is_some()
+                        && self.settings.host_rules.commands_done_once;
+                    let after = tracked.after;
+                    let node = packet.name.from.node().filter(|_| may_be_copy);
+                    let entry = node
+                        .and_then(|node| self.first_copy(node, *entry, after))
+                        .unwrap_or(*entry);
+                    (
+                        SubmissionState::Done {
+                            entry,
+                            answer: answer.clone(),
+                            at: now,
+                        },
+                        EventKind::Answered {
+                            submission,
+                            entry,
+                            answer: answer.clone(),
+                        },
+                    )
+                }
                 ApplyOutcome::Registered(client) => {
                     self.registered(submission, *client, event);
                     return;
@@ -139,6 +150,25 @@ impl Cluster {
             self.continue_writing(submission, served_by, answer_event);
         }
         self.send_waiting_submissions(event);
+        self.send_head_of_queue(answer_event);
+    }
+
+    /// Returns the first entry with the same request as `entry` in a node's log. A session skips the later ones.
+    fn first_copy(&self, node: NodeId, entry: LogId, after: Index) -> Option<LogId> {
+        let server = self.server(node)?;
+        let request = |index| {
+            let stored = server.disk.get(index)?;
+            let Payload::Command(bytes) = stored.payload else {
+                return None;
+            };
+            match Request::decode(bytes) {
+                Ok(Request::Command { client, serial, .. }) => Some((stored.id, (client, serial))),
+                _ => None,
+            }
+        };
+        let (_, number) = request(entry.index).filter(|(id, _)| *id == entry)?;
+        let mut earlier = (after.next().0..entry.index.0).map(Index).filter_map(request);
+        earlier.find_map(|(id, other)| (other == number).then_some(id))
     }
 
     pub(in crate::cluster) fn give_up(&mut self, submission: SubmissionId, cause: EventId) {
@@ -196,6 +226,7 @@ impl Cluster {
             self.give_up(submission, event);
             self.continue_writing(submission, None, event);
             self.send_waiting_submissions(event);
+            self.send_head_of_queue(event);
             return;
         }
         let Some(tracked) = self.client.get_mut(submission) else {

@@ -185,6 +185,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::SplitClients
         | Action::Figure2Only
         | Action::SubmitOnce { .. }
+        | Action::Enqueue { .. }
         | Action::StartFromLogs { .. }
         | Action::StartTowardsLogs { .. }
         | Action::EditRule { .. }

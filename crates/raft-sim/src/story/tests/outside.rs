@@ -101,6 +101,9 @@ fn actions() -> Vec<Action> {
             node,
             command: "set x 3".into(),
         },
+        Action::Enqueue {
+            command: "add x 2".into(),
+        },
         Action::EditRule {
             rule: raft::edits::RuleName::Win,
             text: "votes > 1".into(),
@@ -201,6 +204,7 @@ pub(super) fn all() -> Vec<EventKind> {
         AskReason::Session,
         AskReason::Routine,
         AskReason::SecondClient,
+        AskReason::Queue,
     ];
     all.extend(asked.map(|why| EventKind::Asked {
         submission,
