@@ -44,10 +44,7 @@ impl Lab {
     }
 
     pub fn opening_progress(&self) -> Progress {
-        let mut progress = self.modes.opening.progress(self.history());
-        // In the past, the run already has an answer.
-        progress.invitation.take_if(|_| !self.run().is_at_end());
-        progress
+        self.modes.opening.progress(self.history())
     }
 
     /// Returns `true` if *Next* would accept an invitation.

@@ -210,10 +210,9 @@ pub(super) fn has_recovered(cluster: &Cluster) -> bool {
 }
 
 /// The end of all present faults.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Undo {
-    pub heals: bool,
-    pub restarts: Vec<NodeId>,
+pub(super) struct Undo {
+    heals: bool,
+    restarts: Vec<NodeId>,
 }
 
 impl Undo {
@@ -225,7 +224,7 @@ impl Undo {
         (heals || !restarts.is_empty()).then_some(Self { heals, restarts })
     }
 
-    pub fn actions(&self) -> Vec<Action> {
+    pub(super) fn actions(&self) -> Vec<Action> {
         let restarts = self.restarts.iter().map(|&node| Action::Restart { node });
         // The caption tells the last action, and the heal is the greater change.
         restarts.chain(self.heals.then_some(Action::MendAll)).collect()

@@ -4,6 +4,7 @@ mod ending;
 mod failover;
 mod invitations;
 mod partition;
+mod pre_vote;
 pub mod progress;
 mod script;
 mod stages;
@@ -32,7 +33,7 @@ use crate::playback::clock::Speed;
 use crate::playback::pace::{Forecast, Script};
 use crate::story::caption::Caption;
 use raft_lessons::Sign;
-use raft_sim::{Cluster, Instant, Observed};
+use raft_sim::{Cluster, Instant, Observed, Run};
 
 /// *Next* looks this many times for another caption. By then, an invitation is due.
 const FORECASTS_MAX: usize = 4;
@@ -42,13 +43,16 @@ pub struct Opening {
     /// `true` if the visitor's run is that of the opening.
     is_intro: bool,
     script: OpeningScript,
+    /// The sentence that *Next* has left for an invitation. A prompt takes its place.
+    read: Option<Caption>,
 }
 
 impl Opening {
     /// Directs the run from its start. A newcomer also gets captions and invitations.
     pub fn begin(&mut self, is_newcomer: bool) {
         *self = Self::default();
-        (self.is_intro, self.script.newcomer) = (true, is_newcomer);
+        self.is_intro = true;
+        self.script.newcomer = is_newcomer;
     }
 
     /// Shows the opening. If its run is in sight, that goes on. Any other run stays as a branch.
@@ -60,7 +64,8 @@ impl Opening {
         parts.selected.select(None);
         let is_in_sight = default_run::is_of(history.cluster());
         if is_in_sight && !self.is_intro {
-            (self.is_intro, self.script) = (true, OpeningScript::of_stored(history.run()));
+            self.is_intro = true;
+            self.script = OpeningScript::of_stored(history.run());
         } else if is_in_sight && !self.script.has_missed_its_turn(history.run()) {
             self.script.newcomer = true;
         } else {
@@ -113,14 +118,16 @@ impl Opening {
 
     /// Skips to the next sentence, or to an invitation that comes before it.
     pub(crate) fn next_sentence(&mut self, parts: &mut Parts) {
-        let (run, feed) = (parts.history.run_mut(), parts.narration.feed());
-        let was_invited = Invitation::of(run).is_some();
+        let sentence = self.sentence(parts);
+        let run = parts.history.run_mut();
+        let feed = parts.narration.feed();
         'search: for _ in 0..FORECASTS_MAX {
             let forecast = Forecast::of(run, feed, &self.script);
             while run.cluster().now() < forecast.next {
                 let next = run.next_at().map_or(forecast.next, |at| at.min(forecast.next));
                 self.script.advance(run, next, EVENTS_PER_FRAME_MAX);
-                if !was_invited && Invitation::of(run).is_some() {
+                if Invitation::offered(run).is_some() {
+                    self.read = Some(sentence);
                     break 'search;
                 }
             }
@@ -132,12 +139,32 @@ impl Opening {
     }
 
     /// Returns to the start of the previous sentence.
-    pub(crate) fn previous_sentence(&self, parts: &mut Parts) {
-        let start = previous_caption(parts.history.run(), parts.narration.feed(), &self.script);
-        // Nothing happens before the first timer is about to run out.
-        let first = Instant(default_run::settings().election_timeout_min.0 / 10 * 9);
-        parts.history.seek(start.max(first));
+    pub(crate) fn previous_sentence(&mut self, parts: &mut Parts) {
+        let has_prompt = self.prompt(parts.history.run(), &self.sentence(parts)).is_some();
+        self.read = None;
+        if !has_prompt {
+            let start = previous_caption(parts.history.run(), parts.narration.feed(), &self.script);
+            // Nothing happens before the first timer is about to run out.
+            let first = Instant(default_run::settings().election_timeout_min.0 / 10 * 9);
+            parts.history.seek(start.max(first));
+        }
         parts.playback.play_caption();
+    }
+
+    fn sentence(&self, parts: &Parts) -> Caption {
+        let story = parts.narration.caption(parts.history.cluster());
+        self.script.caption(parts.history.run(), story)
+    }
+
+    /// Without this, *Next* would change only the button. Who watches needs no prompt, since the page goes on by itself.
+    fn prompt(&self, run: &Run, sentence: &Caption) -> Option<Caption> {
+        (self.read.as_ref()).filter(|read| self.is_newcomer() && read.reads_like(sentence))?;
+        let (says, why) = texts::prompt(&Invitation::offered(run)?);
+        Some(Caption {
+            says,
+            why,
+            ..Caption::default()
+        })
     }
 
     pub(crate) fn progress(&self, history: &History) -> Progress {
@@ -150,6 +177,7 @@ impl Opening {
 
 impl Mode for Opening {
     fn after_action(&mut self, parts: &mut Parts, _: &Acted) {
+        self.read = None;
         parts.playback.stop_waiting();
         self.script.answer_stop(parts.history.run_mut());
     }
@@ -186,6 +214,7 @@ impl Mode for Opening {
     }
 
     fn caption(&self, history: &History, story: Caption) -> Caption {
-        self.script.caption(history.run(), story)
+        let sentence = self.script.caption(history.run(), story);
+        self.prompt(history.run(), &sentence).unwrap_or(sentence)
     }
 }

@@ -4,10 +4,10 @@
 //! user goes back in time, and when another branch is opened.
 
 use crate::i18n;
-use crate::story::caption::WRITES_UNTIL_CALM;
+use crate::story::caption::{STAND_MIN, WRITES_UNTIL_CALM};
 use crate::story::lines::{self, Fact, Lines, Repair, State, Unrest};
 use raft_sim::story::{Description, Importance, describe_from};
-use raft_sim::{Cluster, EventId, Instant, Journal, Micros, NodeId, Record};
+use raft_sim::{Cluster, EventId, Index, Instant, Journal, Micros, NodeId, Record, Term};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -17,6 +17,9 @@ const LINES_MAX: usize = 1_000;
 
 /// A new leader outranks other news for this long, which at reading pace is enough to read it.
 const NEW_LEADER_PRIORITY: Micros = Micros::from_millis(12);
+
+/// A lost write is not explained again within this many lines.
+const LOSS_KNOWN_LINES: usize = 6;
 
 /// An event as a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,9 +138,13 @@ impl Feed {
         self.story.newest_first()
     }
 
-    /// Returns the newest line that is not about routine writes or the end of a staging.
+    /// Returns the newest line that is not about routine writes, the end of a staging, or a loss that has been told.
     pub fn latest(&self) -> Option<&Rc<lines::Line>> {
-        let is_news = |line: &lines::Line| !line.is_routine() && line.content.fact != Some(Fact::StagingEnds);
+        let is_news = |line: &lines::Line| match line.content.fact {
+            Some(Fact::StagingEnds) => false,
+            Some(Fact::NeverCommitted) => !self.has_told_loss(line),
+            _ => !line.is_routine(),
+        };
         self.story().iter().find(|line| is_news(line))
     }
 
@@ -160,7 +167,17 @@ impl Feed {
     }
 
     pub(super) fn repeats_reason(&self, line: &lines::Line) -> bool {
-        self.story.repeats_reason(line)
+        self.story.repeats_reason(line) || self.has_told_loss(line)
+    }
+
+    /// Returns `true` if a line is about a lost write, and so was an earlier one that stood long enough to be read.
+    fn has_told_loss(&self, line: &lines::Line) -> bool {
+        let Some(lost) = lost_write(line) else {
+            return false;
+        };
+        let neighbours = self.story().windows(2).skip_while(|pair| pair[0].id != line.id);
+        (neighbours.take(LOSS_KNOWN_LINES))
+            .any(|pair| lost_write(&pair[1]) == Some(lost) && pair[0].at.since(pair[1].at) >= STAND_MIN)
     }
 
     /// Returns the number of routine writes since the line that [`Self::latest`] returns.
@@ -227,6 +244,16 @@ impl Feed {
             details,
             ..FeedView::default()
         }
+    }
+}
+
+/// Returns the entry of the write that a line calls lost or replaced.
+fn lost_write(line: &lines::Line) -> Option<(Index, Term)> {
+    let about = &line.content.about;
+    match line.content.fact? {
+        Fact::Repaired(repair) => Some((repair.named, about.copy_term?)),
+        Fact::NeverCommitted => about.first_entry.zip(about.copy_term),
+        _ => None,
     }
 }
 

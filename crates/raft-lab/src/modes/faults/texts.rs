@@ -10,7 +10,8 @@ pub(in super::super) fn by_page(actions: &[&Action]) -> Option<String> {
         Action::Stop { node } | Action::Restart { node } => Some(*node),
         _ => None,
     });
-    let who = names(&Vec::from_iter(nodes));
+    let nodes: Vec<_> = nodes.collect();
+    let who = names(&nodes);
     Some(match actions.first()? {
         Action::Stop { .. } => say!("This page has stopped {who}.", "Diese Seite hat {who} gestoppt."),
         Action::Restart { .. } => say!(
@@ -24,6 +25,10 @@ pub(in super::super) fn by_page(actions: &[&Action]) -> Option<String> {
         Action::SplitClients => say!(
             "This page has split the network.",
             "Diese Seite hat das Netz getrennt."
+        ),
+        Action::MendAll if !nodes.is_empty() => say!(
+            "This page has healed all links and restarted {who}.",
+            "Diese Seite hat alles wieder verbunden und {who} neu gestartet."
         ),
         Action::MendAll => say!(
             "This page has healed all links.",

@@ -2,8 +2,8 @@
 
 use crate::modes::faults::PageActions;
 use crate::modes::opening::stages::{Stage, Stages};
-use crate::modes::opening::{invitations, texts};
-use raft_sim::{Observed, Run, SubmissionState};
+use crate::modes::opening::{invitations, texts, writes};
+use raft_sim::{Observed, Run};
 
 /// A run that has violated an invariant, as after a wiped disk, gets no ending.
 pub(super) fn has_come(run: &Run) -> bool {
@@ -20,7 +20,7 @@ pub(super) fn sentences(page: &PageActions, run: &Run) -> (String, String) {
     let by_visitor = faults().any(|done| !page.contain(done));
     let by_page = faults().any(|done| page.contain(done));
     (
-        texts::faults_caused((by_visitor, by_page)),
+        texts::faults_caused(by_visitor, by_page),
         texts::cost_of_faults(longest_wait_micros(run)),
     )
 }
@@ -30,9 +30,6 @@ fn longest_wait_micros(run: &Run) -> u64 {
     let (cluster, outages) = (run.cluster(), run.writes().outages().iter());
     let outages =
         outages.filter_map(|outage| Some(outage.to.filter(|to| *to <= cluster.now())?.since(outage.from)));
-    let waits = cluster.submissions().filter_map(|write| match write.state {
-        SubmissionState::Done { at, .. } => Some(at.since(write.since)),
-        _ => None,
-    });
+    let waits = (cluster.submissions()).filter_map(|write| Some(writes::done_at(&write)?.since(write.since)));
     outages.chain(waits).max().unwrap_or_default().0
 }

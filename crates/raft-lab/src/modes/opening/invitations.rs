@@ -3,14 +3,14 @@
 //! All of it follows from the run, whether the visitor has acted or the page.
 
 use crate::conditions::past_actions;
-use crate::modes::faults::{Patience, Undo, event_time, has_recovered, is_unharmed};
+use crate::modes::faults::{Patience, event_time, has_recovered, is_unharmed};
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::elected_at;
 use crate::modes::opening::texts;
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, WITHOUT_LEADER, is_write};
 use crate::topology::islands::is_replicating;
-use crate::topology::running::{Voters, revivals};
-use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState};
+use crate::topology::running::{Voters, repairs};
+use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run};
 
 /// How long an action or an election is told before the next invitation.
 const NEWS_STANDS: Micros = Micros::from_millis(100);
@@ -24,8 +24,8 @@ pub enum Invitation {
     StopLeader(NodeId),
     SplitNetwork,
     Heal,
-    /// At least one node is stopped, paused or suspended.
-    Repair(Undo),
+    /// The actions that end all faults, of which at least one is a node's.
+    Repair(Vec<Action>),
 }
 
 impl Invitation {
@@ -36,8 +36,9 @@ impl Invitation {
     /// Returns the invitation that is open.
     pub(super) fn of(run: &Run) -> Option<Self> {
         let cluster = run.cluster();
+        let repairs = repairs(cluster);
         if Voters::of(cluster).are_too_few() {
-            return undo(run).map(Self::Repair);
+            return (!repairs.is_empty()).then_some(Self::Repair(repairs));
         }
         if event_time(cluster) < told_at(run) {
             return None;
@@ -49,12 +50,17 @@ impl Invitation {
             let leader = cluster.leader()?;
             return has_announced_commit(cluster, leader).then_some(Self::StopLeader(leader));
         }
-        match undo(run) {
-            Some(_) if !has_shown_its_cost(run, Patience::VISITOR) => None,
-            Some(_) if revivals(cluster).is_empty() => Some(Self::Heal),
-            Some(undo) => Some(Self::Repair(undo)),
-            None => (is_ready && !stages.contain(Stage::Split)).then_some(Self::SplitNetwork),
+        match repairs[..] {
+            [] => (is_ready && !stages.contain(Stage::Split)).then_some(Self::SplitNetwork),
+            _ if !has_shown_its_cost(run, Patience::VISITOR) => None,
+            [Action::MendAll] => Some(Self::Heal),
+            _ => Some(Self::Repair(repairs)),
         }
+    }
+
+    /// Returns the invitation that the visitor can accept. In the past, the run already has an answer.
+    pub(super) fn offered(run: &Run) -> Option<Self> {
+        run.is_at_end().then(|| Self::of(run))?
     }
 
     /// Returns `true` once the page accepts in the visitor's place. Who has stopped most nodes is left to restart them.
@@ -72,19 +78,10 @@ impl Invitation {
     }
 }
 
-/// Also has a value if nodes are only paused or suspended.
-fn undo(run: &Run) -> Option<Undo> {
-    let resumption = Undo {
-        heals: false,
-        restarts: Vec::new(),
-    };
-    Undo::of(run).or_else(|| (!revivals(run.cluster()).is_empty()).then_some(resumption))
-}
-
 /// Returns `true` once all stages have been shown, and all faults are over.
 pub(super) fn are_all_over(run: &Run) -> bool {
     event_time(run.cluster()) >= told_at(run)
-        && Undo::of(run).is_none()
+        && repairs(run.cluster()).is_empty()
         && Stages::of(run).in_order().len() == Stage::ALL.len()
         && is_settled(run.cluster())
 }
@@ -96,10 +93,7 @@ fn told_at(run: &Run) -> Instant {
         .filter(|last| !matches!(last.action, Action::Submit { .. }))
         .map(|last| last.stamp.at.plus(NEWS_STANDS));
     let elected = elected_at(run).map(|at| at.plus(NEWS_STANDS));
-    let confirmed = writes::named(cluster).filter_map(|write| match write.state {
-        SubmissionState::Done { at, .. } => Some(*at),
-        _ => None,
-    });
+    let confirmed = writes::named(cluster).filter_map(|write| writes::done_at(&write));
     confirmed.chain(acted).chain(elected).max().unwrap_or_default()
 }
 

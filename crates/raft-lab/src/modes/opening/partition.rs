@@ -5,7 +5,7 @@ use crate::modes::faults::has_led;
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, confirmed_at, is_write};
 use crate::topology::running::runs;
-use raft_sim::{Action, Cluster, Instant, NodeId, Observed, Role, Run, SubmissionState};
+use raft_sim::{Action, Cluster, Instant, NodeId, Observed, Role, Run};
 
 pub(super) fn step(run: &Run) -> Option<Step> {
     let cluster = run.cluster();
@@ -47,7 +47,7 @@ pub(super) fn step(run: &Run) -> Option<Step> {
 fn is_only_news(cluster: &Cluster, split_at: Instant) -> bool {
     let mut earlier = writes::named(cluster).filter(|write| write.since <= split_at);
     cluster.node_ids().all(|node| runs(cluster, node))
-        && earlier.all(|write| matches!(write.state, SubmissionState::Done { at, .. } if *at <= split_at))
+        && earlier.all(|write| writes::done_at(&write).is_some_and(|at| at <= split_at))
 }
 
 /// Returns the latest leader, if it is on the small side.

@@ -29,13 +29,11 @@ pub struct Progress {
 impl Progress {
     pub(super) fn of(run: &Run) -> Self {
         let begun = Stages::of(run).in_order();
-        let is_write = |action: &Action| {
-            matches!(action, Action::Submit { .. } | Action::SubmitOnce { .. }) || starts_writing(action)
-        };
+        let is_write = |action: &Action| action.request().is_some() || starts_writing(action);
         Self {
             stage: begun.last().copied().unwrap_or_default(),
             begun,
-            invitation: Invitation::of(run),
+            invitation: Invitation::offered(run),
             has_ended: ending::has_come(run),
             is_at_start: teaching::step(run) == Some(Step::Waiting),
             is_before_fault: without_choice(past_actions(run)).all(|done| is_write(&done.action)),

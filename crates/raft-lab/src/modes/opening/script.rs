@@ -11,7 +11,7 @@ use crate::modes::faults::{Fault, PageActions};
 use crate::modes::opening::invitations::Invitation;
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::Step;
-use crate::modes::opening::{ending, failover, texts, writes};
+use crate::modes::opening::{ending, failover, pre_vote, texts, writes};
 use crate::playback::pace::Script;
 use crate::story::caption::Caption;
 use crate::topology::running::repairs;
@@ -91,8 +91,7 @@ impl OpeningScript {
 
     /// Returns `true` if the page has performed the latest action that is no write.
     fn has_acted_last(&self, run: &Run) -> bool {
-        let is_write = |action: &Action| matches!(action, Action::Submit { .. } | Action::SubmitOnce { .. });
-        let last = past_actions(run).iter().rfind(|done| !is_write(&done.action));
+        let last = (past_actions(run).iter()).rfind(|done| done.action.request().is_none());
         last.is_some_and(|last| self.page.contain(last))
     }
 }
@@ -122,7 +121,7 @@ impl Script for OpeningScript {
                 why,
                 ..Caption::default()
             },
-            None => self.page.credit(run, story),
+            None => pre_vote::told_in(self.page.credit(run, story), run),
         }
     }
 

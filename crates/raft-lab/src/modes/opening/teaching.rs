@@ -9,23 +9,23 @@ use crate::modes::faults::is_unharmed;
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, FIRST, is_write};
 use crate::topology::reach::Reach;
-use raft_sim::{Action, Cluster, Event, EventKind, NodeId, Observed, Record, Role, Run, Running, Stamped};
+use crate::topology::running::runs;
+use raft_sim::{Action, Cluster, Event, EventKind, NodeId, Observed, Record, Role, Run, Stamped};
 
 /// Returns `false` for an action that changes what the sentences take for granted.
-const fn is_foreseen(done: &Stamped) -> bool {
-    matches!(
-        done.action,
-        Action::Stop { .. }
-            | Action::Restart { .. }
-            | Action::CutBoth { .. }
-            | Action::MendBoth { .. }
-            | Action::Partition { .. }
-            | Action::SplitClients
-            | Action::MendAll
-            | Action::Configure { .. }
-            | Action::Submit { .. }
-            | Action::SubmitOnce { .. }
-    )
+fn is_foreseen(done: &Stamped) -> bool {
+    done.action.request().is_some()
+        || matches!(
+            done.action,
+            Action::Stop { .. }
+                | Action::Restart { .. }
+                | Action::CutBoth { .. }
+                | Action::MendBoth { .. }
+                | Action::Partition { .. }
+                | Action::SplitClients
+                | Action::MendAll
+                | Action::Configure { .. }
+        )
 }
 
 /// Returns the sentence that is true of the cluster, if it has begun since the last action.
@@ -62,7 +62,7 @@ fn is_ahead(cluster: &Cluster, node: NodeId) -> bool {
 }
 
 fn running(cluster: &Cluster) -> impl Iterator<Item = NodeId> {
-    (cluster.node_ids()).filter(|node| cluster.running(*node) == Some(Running::Running))
+    cluster.node_ids().filter(|node| runs(cluster, *node))
 }
 
 fn all_have_term_zero(cluster: &Cluster) -> bool {

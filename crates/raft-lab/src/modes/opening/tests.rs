@@ -18,8 +18,9 @@ use crate::Lab;
 use crate::modes::opening::next_write;
 use crate::modes::opening::progress::{Invitation, Stage};
 use crate::playback::clock::Speed;
+use crate::saved::SavedRun;
 use crate::topology::running::runs;
-use raft_sim::{Action, Instant, Micros, NodeId, Observed, Role};
+use raft_sim::{Action, Instant, Micros, NodeId, Observed, Role, Run};
 
 const FRAME_MICROS: u64 = 100_000;
 const NODES: [NodeId; 5] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4), NodeId(5)];
@@ -30,6 +31,15 @@ fn first_visit(speed: Speed) -> Lab {
         modes.opening.begin(true);
         parts.history.skip_initial_wait();
     });
+    lab
+}
+
+fn reloaded(lab: &Lab) -> Lab {
+    let saved = SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
+    let mut run = Run::open(saved.recording().unwrap()).unwrap();
+    run.seek_event(saved.event.unwrap());
+    let mut lab = Lab::with_default_run(Speed::AUTO);
+    lab.restore(saved, run);
     lab
 }
 

@@ -6,7 +6,7 @@ use super::step::Step;
 use crate::i18n::{Text, language};
 use crate::nouns::{command, node_name};
 use crate::say;
-use raft_sim::{Term, letter};
+use raft_sim::{Action, Term, letter};
 
 pub(super) const fn stage(stage: Stage) -> Text {
     match stage {
@@ -252,25 +252,67 @@ pub(super) fn invitation(invitation: &Invitation) -> String {
         }
         Invitation::SplitNetwork => say!("Split the network", "Netz trennen"),
         Invitation::Heal => say!("Heal the network", "Netz verbinden"),
-        Invitation::Repair(undo) => match undo.restarts[..] {
-            _ if undo.heals || undo.restarts.is_empty() => say!("Repair all", "Alles beheben"),
-            [node] => {
+        Invitation::Repair(actions) => match actions[..] {
+            [Action::Restart { node }] => {
                 let node = letter(node);
                 say!("Restart {node}", "{node} starten")
             }
-            _ => say!("Restart all", "Alle starten"),
+            _ if actions
+                .iter()
+                .all(|action| matches!(action, Action::Restart { .. })) =>
+            {
+                say!("Restart all", "Alle starten")
+            }
+            _ => say!("Repair all", "Alles beheben"),
         },
     }
 }
+
+/// Returns the caption with which *Next* leads to an invitation.
+pub(super) fn prompt(invitation: &Invitation) -> (String, String) {
+    match invitation {
+        Invitation::StopLeader(node) => {
+            let node = node_name(*node);
+            (
+                say!("Now stop the leader {node}.", "Stoppe jetzt den Leader {node}."),
+                say!(
+                    "See what the others do without it.",
+                    "Sieh, was die anderen ohne ihn tun."
+                ),
+            )
+        }
+        Invitation::SplitNetwork => (
+            say!("Now cut the leader off.", "Schneide jetzt den Leader ab."),
+            say!(
+                "See what each side can still do.",
+                "Sieh, was jede Seite noch kann."
+            ),
+        ),
+        Invitation::Heal => (
+            say!("Now heal the network.", "Verbinde jetzt das Netz wieder."),
+            WATCH_THE_LOGS.into(),
+        ),
+        Invitation::Repair(_) => (
+            say!("Now repair the cluster.", "Repariere jetzt den Cluster."),
+            WATCH_THE_LOGS.into(),
+        ),
+    }
+}
+
+const WATCH_THE_LOGS: Text = Text::new("Keep an eye on the logs.", "Achte dabei auf die Logs.");
+
+pub(super) const PRE_VOTE_IS_ON: Text = Text::new(
+    "The cut turned pre-vote on: nodes ask before they start an election.",
+    "Seit der Trennung gilt Vorabstimmung: Knoten fragen, bevor sie eine Wahl starten.",
+);
 
 pub(crate) const RUN_KEPT: Text = Text::new(
     "This is the opening. Your run is kept.",
     "Das ist die Einführung. Dein Lauf bleibt erhalten.",
 );
 
-/// `causes` says whether the visitor has caused a fault, and whether the page has.
-pub(super) fn faults_caused(causes: (bool, bool)) -> String {
-    let who = match causes {
+pub(super) fn faults_caused(by_visitor: bool, by_page: bool) -> String {
+    let who = match (by_visitor, by_page) {
         (true, false) => Text::new("You", "Du hast"),
         (true, true) => Text::new("You and this page", "Du und diese Seite habt"),
         (false, _) => Text::new("This page", "Diese Seite hat"),

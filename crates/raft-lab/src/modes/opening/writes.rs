@@ -19,8 +19,8 @@ pub(super) const ON_LARGE_SIDE: &str = "set x 8";
 const FIRST_AFTER_ELECTION: Micros = Micros::from_millis(250);
 /// Without a write, a follower behind a cut link stays up to date, and takes over when its timer runs out.
 const FIRST_WITH_CUT_LINK: Micros = Micros::from_millis(60);
-/// A write waits until the last action has been told. A follower behind a cut link times out much later.
-const ACTION_STANDS: Micros = Micros::from_millis(10);
+/// A write waits until the last news has been told. A follower behind a cut link times out much later.
+const NEWS_STANDS: Micros = Micros::from_millis(10);
 
 /// Returns what a click on the client does: it writes the next value of `x`.
 pub fn next_write(run: &Run) -> Action {
@@ -34,8 +34,11 @@ pub fn next_write(run: &Run) -> Action {
 }
 
 /// Returns what the client does now in the opening. With pre-vote, which a cut link has switched on, it keeps writing.
+/// It starts once there is a majority, since no caption would tell it before.
 pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
-    let keeps_writing = || was_sent(run, FIRST) && current_settings(run.cluster()).pre_vote;
+    let cluster = run.cluster();
+    let keeps_writing =
+        || was_sent(run, FIRST) && current_settings(cluster).pre_vote && working_leader(cluster).is_some();
     on_small_side(run)
         .or_else(|| on_large_side(run))
         .or_else(|| first(run))
@@ -56,11 +59,10 @@ fn first(run: &Run) -> Option<Action> {
     if was_sent(run, FIRST) || !is_told(run) || is_waiting(cluster) || is_replicating(cluster) {
         return None;
     }
-    let reach = Reach::of(cluster);
-    let leader = (cluster.leader()).filter(|leader| reach.has_majority(cluster, *leader))?;
+    let leader = working_leader(cluster)?;
     let reigns = &run.timeline().reigns;
     let is_only_leader = reigns.iter().filter(|reign| reign.to.is_none()).count() == 1;
-    let wait = match reach.has_cuts() {
+    let wait = match Reach::of(cluster).has_cuts() {
         true => FIRST_WITH_CUT_LINK,
         false => FIRST_AFTER_ELECTION,
     };
@@ -102,7 +104,8 @@ fn on_small_side(run: &Run) -> Option<Action> {
 
 fn on_large_side(run: &Run) -> Option<Action> {
     let cluster = run.cluster();
-    let leader = (cluster.leader()).filter(|leader| cluster.client_side().contains(leader))?;
+    // Without a majority the write would be stuck, and its line would hide the election.
+    let leader = working_leader(cluster).filter(|leader| cluster.client_side().contains(leader))?;
     let rival = find(cluster, ON_SMALL_SIDE).filter(|write| !write.state.is_settled())?;
     let is_next = rival.node != leader && !was_sent(run, ON_LARGE_SIDE) && !cluster.is_writing();
     (is_next && is_told(run) && !is_waiting(cluster)).then(|| submit(leader, ON_LARGE_SIDE))
@@ -116,14 +119,23 @@ fn routine(run: &Run) -> Option<Action> {
     (is_told(run) && !is_waiting(cluster) && !is_replicating(cluster)).then_some(START_WRITING)
 }
 
+/// Returns the latest leader, if it reaches a majority.
+pub(super) fn working_leader(cluster: &Cluster) -> Option<NodeId> {
+    (cluster.leader()).filter(|leader| Reach::of(cluster).has_majority(cluster, *leader))
+}
+
 /// Returns `true` if the routine writes have been switched on or off.
 pub(super) fn was_switched(run: &Run) -> bool {
     (past_actions(run).iter()).any(|done| starts_writing(&done.action) || done.action == Action::StopWriting)
 }
 
+/// Returns `true` once the last action has been told, and the answer to a retry, which may have left a second copy.
 fn is_told(run: &Run) -> bool {
-    (past_actions(run).last())
-        .is_none_or(|last| event_time(run.cluster()).since(last.stamp.at) >= ACTION_STANDS)
+    let cluster = run.cluster();
+    let acted = past_actions(run).last().map(|last| last.stamp.at);
+    let retries = named(cluster).filter(|write| write.attempts > 1);
+    let news = retries.filter_map(|write| done_at(&write)).chain(acted).max();
+    news.is_none_or(|at| event_time(cluster).since(at) >= NEWS_STANDS)
 }
 
 fn submit(node: NodeId, command: &str) -> Action {
@@ -132,7 +144,7 @@ fn submit(node: NodeId, command: &str) -> Action {
 }
 
 pub(super) fn is_write(action: &Action, wanted: &str) -> bool {
-    matches!(action, Action::Submit { command, .. } | Action::SubmitOnce { command, .. } if command == wanted)
+    action.request() == Some(wanted)
 }
 
 pub(super) fn was_sent(run: &Run, command: &str) -> bool {
@@ -153,7 +165,11 @@ pub(super) fn find<'a>(cluster: &'a Cluster, command: &str) -> Option<Submission
 }
 
 pub(super) fn confirmed_at(cluster: &Cluster, command: &str) -> Option<Instant> {
-    match find(cluster, command)?.state {
+    done_at(&find(cluster, command)?)
+}
+
+pub(super) const fn done_at(write: &SubmissionView) -> Option<Instant> {
+    match write.state {
         SubmissionState::Done { at, .. } => Some(*at),
         _ => None,
     }

@@ -223,6 +223,7 @@ impl UserAction {
             }
             return content;
         };
+        content.says += &texts::with_restarts(&consequence.restarted, self.is_by_user);
         // The usual line below a link's sentence only repeats it.
         let is_link = matches!(
             self.action,

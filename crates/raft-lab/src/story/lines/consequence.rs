@@ -11,6 +11,8 @@ pub(super) struct Consequence {
     pub(super) text: String,
     /// The leader, if a cut has missed its links.
     pub(super) missed_leader: Option<NodeId>,
+    /// The nodes that were restarted together with a heal.
+    pub(super) restarted: Vec<NodeId>,
 }
 
 impl Consequence {
@@ -20,6 +22,7 @@ impl Consequence {
             return None;
         }
         let mut missed_leader = None;
+        let mut restarted = Vec::new();
         let text = match *action {
             Action::CutBoth { a, b } | Action::MendBoth { a, b } if !network.runs(a) || !network.runs(b) => {
                 texts::is_not_running(if network.runs(a) { b } else { a })
@@ -49,7 +52,8 @@ impl Consequence {
             Action::MendAll => {
                 let action = &network.latest_action;
                 let is_idle = !action.has_healed_leader && action.restarted.is_empty() && !network.deviates;
-                let effect = match network.running_leaders()[..] {
+                restarted.clone_from(&action.restarted);
+                match network.running_leaders()[..] {
                     [] => texts::no_leader(network.quorum()),
                     [(leader, _)] if is_idle && network.reaches_majority(leader) => {
                         texts::NOTHING_CHANGES.into()
@@ -59,10 +63,6 @@ impl Consequence {
                         &Vec::from_iter(leaders.iter().map(|(node, _)| *node)),
                         network.deviates,
                     ),
-                };
-                match action.restarted[..] {
-                    [] => effect,
-                    _ => format!("{}. {effect}", texts::are_back(&action.restarted)),
                 }
             }
             // The election that follows has its own line.
@@ -83,7 +83,11 @@ impl Consequence {
             },
             _ => return None,
         };
-        Some(Self { text, missed_leader })
+        Some(Self {
+            text,
+            missed_leader,
+            restarted,
+        })
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{frame, text};
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::sets_conditions;
+use crate::conditions::{past_actions, sets_conditions};
 use crate::nouns::Marked;
 use crate::playback::clock::Speed;
 use crate::story::caption::Caption;
@@ -53,8 +53,10 @@ pub(super) fn unmarked_nouns(caption: &Caption) -> Vec<String> {
 #[derive(Default)]
 pub(super) struct Audience {
     pub(super) findings: Vec<String>,
-    /// The number of actions in the run.
+    /// The number of actions so far.
     pub(super) actions: usize,
+    /// Every caption so far.
+    pub(super) said: Vec<String>,
     prints: bool,
     frames: u32,
     reader: Reader,
@@ -125,10 +127,20 @@ impl Audience {
             );
         }
         if command.replaces_run() {
-            let leader = lab.cluster().leader();
-            self.leader = leader.map(|leader| (leader, Facts(lab.cluster()).term(leader)));
+            return self.note_jump(lab);
         }
-        (self.unanswered, self.owes_cause) = (None, false);
+        self.unanswered = None;
+        self.owes_cause = false;
+        self.note_action(lab);
+    }
+
+    /// Must be called after the visitor has gone to another instant or another run. No news is owed there.
+    pub(super) fn note_jump(&mut self, lab: &Lab) {
+        let mut reigns = lab.run().timeline().reigns.iter();
+        let latest = reigns.rfind(|reign| reign.from <= lab.now());
+        self.leader = latest.map(|reign| (reign.leader, reign.term.0));
+        self.unanswered = None;
+        self.owes_cause = false;
         self.note_action(lab);
     }
 
@@ -159,7 +171,7 @@ impl Audience {
 
     fn look(&mut self, lab: &Lab) {
         let (cluster, text) = (lab.cluster(), text(lab));
-        self.actions = lab.run().actions().len();
+        self.actions = past_actions(lab.run()).len();
         let before = self.judged.replace((lab.event(), text.clone()));
         if before == self.judged {
             return;
@@ -198,6 +210,7 @@ impl Audience {
                 );
             }
             self.read(&clauses, &text);
+            self.said.push(text);
         }
     }
 

@@ -5,14 +5,23 @@
 use super::audience::Audience;
 use super::visit::number_in;
 use super::*;
+use crate::conditions::rule::current_settings;
+use crate::story::entry::short_content;
 use crate::story::tests::judge::tally::Tally;
+use raft_sim::Index;
 use raft_sim::raft::random::mix;
 
 const VISITS: u64 = 1_000;
 /// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
-/// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, and two writes
-/// that a split catches.
-const RARE_VISITS: [u64; 8] = [100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166];
+/// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, two writes
+/// that a split catches, and a leader that is elected on a large side which has lost its majority.
+const RARE_VISITS: [u64; 9] = [
+    100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071,
+];
+const VISITS_WITH_CONTROLS: u64 = 500;
+const RARE_VISITS_WITH_CONTROLS: [u64; 0] = [];
+/// *Back* goes no further.
+const FIRST_INSTANT: Instant = Instant(135_000);
 const GESTURES_MAX: u64 = 5;
 /// Six minutes after the last gesture.
 const FRAMES_MAX: u32 = 3_600;
@@ -26,6 +35,9 @@ struct Visit {
     draws: u64,
     /// `false` for a visitor who leaves the invitations to the page.
     accepts: bool,
+    /// `true` for one who also presses *Back*, *Next* and pause, and reloads the page.
+    uses_controls: bool,
+    prints: bool,
 }
 
 impl Visit {
@@ -39,7 +51,102 @@ impl Visit {
             self.lab.accept_invitation();
             self.audience.note_gesture(&self.lab);
         }
-        self.audience.frame(&mut self.lab);
+        if self.lab.playing() {
+            self.audience.frame(&mut self.lab);
+        }
+    }
+
+    /// Lets time pass before a gesture. About every six seconds, a control is used.
+    fn linger(&mut self, frames: u64) {
+        for _ in 0..frames {
+            if self.uses_controls && self.below(60) == 0 {
+                self.use_control();
+            }
+            self.frame();
+        }
+    }
+
+    fn use_control(&mut self) {
+        let presses = 1 + self.below(4);
+        match self.below(8) {
+            0 => (0..presses).for_each(|_| self.back()),
+            1 | 2 => (0..presses).for_each(|_| self.next()),
+            3 => self.reload(),
+            4 => self.lab.play(false),
+            _ => self.lab.play(true),
+        }
+    }
+
+    fn back(&mut self) {
+        let before = text(&self.lab);
+        let was_at_start = self.lab.opening_progress().is_at_start;
+        let then = self.lab.now();
+        self.lab.previous_sentence();
+        self.note_control("Back");
+        if text(&self.lab) == before && self.lab.now() >= then && !was_at_start && then > FIRST_INSTANT {
+            self.find(format!("Back seems dead: {before}"));
+        }
+    }
+
+    fn next(&mut self) {
+        if has_ended(&self.lab) {
+            return;
+        }
+        let before = text(&self.lab);
+        self.lab.next_sentence();
+        self.note_control("Next");
+        if text(&self.lab) == before {
+            self.find(format!("Next seems dead: {before}"));
+        }
+    }
+
+    fn reload(&mut self) {
+        let before = self.lab.opening_progress().begun;
+        let recording = self.lab.recording();
+        self.lab = reloaded(&self.lab);
+        self.lab.show_opening();
+        self.note_control("reload");
+        if self.lab.opening_progress().begun != before || self.lab.recording().actions != recording.actions {
+            self.find(format!("reload has lost the place: {}", text(&self.lab)));
+        }
+    }
+
+    fn note_control(&mut self, name: &str) {
+        if self.prints {
+            println!("{:16}> {name}", "");
+        }
+        self.audience.note_jump(&self.lab);
+    }
+
+    fn find(&mut self, finding: String) {
+        self.audience.findings.push(finding);
+    }
+
+    /// Looks for what the captions of the whole visit have left out, or said twice.
+    fn look_back(&mut self) {
+        let cluster = self.lab.cluster();
+        let said = &self.audience.said;
+        let has_said = |words: &str| said.iter().any(|text| text.contains(words));
+        let mut findings = Vec::new();
+        if current_settings(cluster).pre_vote && !has_said("turned pre-vote on") {
+            findings.push("untold pre-vote".to_owned());
+        }
+        // Routine writes and later copies are tiles without words.
+        for index in (1..=4)
+            .map(Index)
+            .filter(|index| cluster.is_repeat(NODES[0], *index))
+        {
+            let name = short_content(&cluster.entry(NODES[0], index).unwrap());
+            if name.starts_with(['x', 'y']) && !has_said(&format!("{name} is applied only once")) {
+                findings.push(format!("untold second copy: {name}"));
+            }
+        }
+        let tells_loss = |text: &String| text.contains("x=3") && text.contains("never committed");
+        if !self.uses_controls {
+            let repeats = said.windows(2).filter(|pair| pair.iter().all(tells_loss));
+            findings.extend(repeats.map(|pair| format!("loss told twice: {}", pair.join(" "))));
+        }
+        self.audience.findings.extend(findings);
     }
 
     /// Nodes get as many clicks as links. One gesture in seven draws a wall.
@@ -76,12 +183,15 @@ impl Visit {
     fn play(&mut self) -> bool {
         let mut pause_max = 1_100;
         for _ in 0..=self.below(GESTURES_MAX) {
-            (0..self.below(pause_max)).for_each(|_| self.frame());
+            let frames = self.below(pause_max);
+            self.linger(frames);
             self.gesture();
             pause_max = [15, 100, 400][usize::try_from(self.below(3)).unwrap()];
         }
+        self.lab.play(true);
         for number in 0..FRAMES_MAX {
             if has_ended(&self.lab) {
+                self.look_back();
                 return true;
             }
             if number > WAIT_FRAMES && !self.accepts && !self.has_majority() {
@@ -95,10 +205,23 @@ impl Visit {
 
 #[test]
 fn any_clicks_get_true_captions_and_lead_to_the_ending() {
+    play_visits(VISITS, &RARE_VISITS, false);
+}
+
+#[test]
+fn any_clicks_between_back_next_pause_and_reload_do_so_too() {
+    play_visits(VISITS_WITH_CONTROLS, &RARE_VISITS_WITH_CONTROLS, true);
+}
+
+fn play_visits(count: u64, rare: &[u64], uses_controls: bool) {
     let only = number_in("RAFTARIUM_VISIT");
     let first = number_in("RAFTARIUM_FIRST_VISIT").unwrap_or(0);
     let seeds: Vec<_> = only.map_or_else(
-        || sweep::sample(first..first + VISITS).chain(RARE_VISITS).collect(),
+        || {
+            sweep::sample(first..first + count)
+                .chain(rare.iter().copied())
+                .collect()
+        },
         |seed| vec![seed],
     );
     let mut tally = Tally::default();
@@ -110,14 +233,13 @@ fn any_clicks_get_true_captions_and_lead_to_the_ending() {
             seed,
             draws: 0,
             accepts: seed.is_multiple_of(2),
+            uses_controls,
+            prints: only.is_some(),
         };
         if visit.play() {
             endings += 1;
         } else if visit.has_majority() {
-            visit
-                .audience
-                .findings
-                .push(format!("no ending: {}", text(&visit.lab)));
+            visit.find(format!("no ending: {}", text(&visit.lab)));
         }
         tally.add(&seed.to_string(), visit.audience.findings);
     }

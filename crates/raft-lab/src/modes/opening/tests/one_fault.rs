@@ -3,6 +3,7 @@
 use super::*;
 use crate::story::tests::judge::{self, Clause, facts::Facts};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// The number of moments at which each action is tried.
 const START_TIMES_PER_ACTION: usize = 12;
@@ -64,7 +65,11 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
         .into_iter()
         .max()
         .unwrap();
-    assert!(lab.act(action.clone()), "{case}");
+    let action = match *action {
+        Action::Stop { node } if !runs(lab.cluster(), node) => Action::Restart { node },
+        _ => action.clone(),
+    };
+    assert!(lab.act(action), "{case}");
     let needs_election = Facts(lab.cluster()).working_leader().is_none();
     let (end, mut elected, mut seen) = (at.plus(Micros::from_millis(2_000)), None, None);
     let mut bound = sweep::Bound::new(10_000, format!("two seconds after {case}"));
@@ -98,6 +103,16 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
 
 #[test]
 fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
+    try_each_action(140_000..540_000);
+}
+
+#[test]
+fn so_does_whatever_a_visitor_adds_to_the_faults_of_the_page() {
+    try_each_action(540_000..2_400_000);
+}
+
+/// `moments` are in microseconds.
+fn try_each_action(moments: Range<u64>) {
     let mut findings = Findings::default();
     let mut seed: u64 = 41;
     let cases = actions()
@@ -105,8 +120,8 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
         .flat_map(|action| std::iter::repeat_n(action, sweep::cases(START_TIMES_PER_ACTION)));
     for action in cases {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        // After these moments, the page has stopped the leader.
-        visit(&action, Instant(140_000 + (seed >> 33) % 400_000), &mut findings);
+        let at = moments.start + (seed >> 33) % (moments.end - moments.start);
+        visit(&action, Instant(at), &mut findings);
     }
     let elections = &findings.elections;
     let slow = elections.iter().filter(|terms| **terms > 2).count();

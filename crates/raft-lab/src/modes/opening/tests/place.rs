@@ -4,17 +4,6 @@ use super::*;
 use crate::actions::replay::toggle;
 use crate::conditions::default_run;
 use crate::conditions::rule::{Rule, current_settings};
-use crate::saved::SavedRun;
-use raft_sim::Run;
-
-fn reloaded(lab: &Lab) -> Lab {
-    let saved = SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
-    let mut run = Run::open(saved.recording().unwrap()).unwrap();
-    run.seek_event(saved.event.unwrap());
-    let mut lab = Lab::with_default_run(Speed::AUTO);
-    lab.restore(saved, run);
-    lab
-}
 
 #[test]
 fn opening_goes_on_after_a_lesson_the_lab_or_a_reload() {

@@ -34,11 +34,11 @@ fn next_alone_leads_through_all_invitations_and_back_shows_each_sentence_again()
     let mut bound = sweep::Bound::new(1_000, "the ending");
     while !has_ended(&lab) {
         bound.count();
-        let before = (text(&lab), invitation(&lab));
+        let before = text(&lab);
         lab.next_sentence();
-        assert_ne!((text(&lab), invitation(&lab)), before, "Next seems dead");
+        assert_ne!(text(&lab), before, "Next seems dead");
         watch(&mut lab, u32::try_from(read.len() % 3).unwrap() * 20);
-        if text(&lab) != before.0 {
+        if !text(&lab).starts_with("Now ") {
             read.push(text(&lab));
         }
         assert!(read.len() < 100, "{read:#?}");

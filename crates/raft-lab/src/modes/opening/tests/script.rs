@@ -113,6 +113,27 @@ fn invitation_to_undo_says_what_it_does() {
 }
 
 #[test]
+fn headline_of_a_repair_names_the_restarted_nodes_too() {
+    let [a, b, c, d, _] = NODES;
+    for (accepts, who) in [(true, "You"), (false, "This page has")] {
+        let mut lab = first_visit(Speed::AUTO);
+        play_until(&mut lab, Lab::is_invited);
+        lab.act_all([Action::Stop { node: b }, Action::Stop { node: d }]);
+        lab.toggle_link(b, c);
+        play_until(&mut lab, Lab::is_invited);
+        if accepts {
+            lab.accept_invitation();
+        }
+        play_until(&mut lab, |lab| runs(lab.cluster(), b));
+        assert_eq!(lab.cluster().leader(), Some(a));
+        assert_eq!(
+            lab.caption().says,
+            format!("{who} healed all links and restarted B and D.")
+        );
+    }
+}
+
+#[test]
 fn visitor_who_accepts_at_any_moment_gets_the_lesson_of_one_who_watches() {
     let lesson = [
         "y=2 waits",
@@ -158,6 +179,40 @@ fn ending_does_not_credit_the_visitor_for_a_followers_stop_or_pause() {
         play_until(&mut lab, has_ended);
         assert_eq!(lab.caption().says, "This page stopped a leader, and cut one off.");
     }
+}
+
+#[test]
+fn second_copy_of_the_first_write_is_explained() {
+    let [a, b, c, d, _] = NODES;
+    let stop = Action::Stop { node: a };
+    let cut = |b| Action::CutBoth { a, b };
+    let mut copies = 0;
+    let mut untold = Vec::new();
+    for faults in [
+        vec![stop.clone()],
+        vec![stop.clone(), Action::Restart { node: a }],
+        vec![cut(b), stop],
+        vec![cut(b), cut(c), cut(d)],
+    ] {
+        for millis in [490, 505] {
+            let mut lab = first_visit(Speed::AUTO);
+            play_until(&mut lab, |lab| lab.now() >= Instant(millis * 1_000));
+            lab.act_all(faults.clone());
+            let mut said = String::new();
+            let mut bound = sweep::Bound::new(3_000, "the time 1.5 s");
+            while lab.now() < Instant(1_500_000) {
+                bound.count();
+                frame(&mut lab);
+                said += &text(&lab);
+            }
+            if lab.cluster().is_repeat(NODES[4], raft_sim::Index(2)) {
+                copies += 1;
+                untold
+                    .extend((!said.contains("x=5 is applied only once")).then_some((faults.clone(), millis)));
+            }
+        }
+    }
+    assert!(copies > 0 && untold.is_empty(), "{copies}: {untold:?}");
 }
 
 #[test]

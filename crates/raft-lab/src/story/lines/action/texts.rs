@@ -5,11 +5,11 @@ use crate::conditions::rule::Rule;
 use crate::conditions::texts::rule_name;
 use crate::format::{span, with_capital};
 use crate::i18n::{Language, Text, language};
-use crate::nouns::node_name;
+use crate::nouns::{node_name, with_nodes};
 use crate::say;
 use crate::story::lines::LineContent;
 use crate::story::texts::{YOU, names, was_leader};
-use raft_sim::{Action, MessageId, NodeId, Term, story};
+use raft_sim::{Action, MessageId, NodeId, Settings, Term, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
 /// changed, `sides` are the groups of a split network, and `leader_term` is the term in which the node was leader.
@@ -97,7 +97,8 @@ pub(super) fn scripted(action: &Action, count: usize) -> (String, String) {
         ),
         _ => {
             let description = story::acted(action, language());
-            (with_capital(&description.subject), description.says)
+            let subject = with_nodes(&description.subject, Settings::NODES_MAX);
+            (with_capital(&subject), description.says)
         }
     }
 }
@@ -218,6 +219,17 @@ pub(super) fn restarts<'a>(actions: impl Iterator<Item = &'a Action>, is_by_user
             "Sie starten mit dem Stand auf ihren Platten"
         ),
         ..LineContent::default()
+    }
+}
+
+/// Goes on with the sentence about a heal.
+pub(super) fn with_restarts(nodes: &[NodeId], is_by_user: bool) -> String {
+    let who = names(nodes);
+    match nodes {
+        [] => String::new(),
+        _ if is_by_user => say!(" and restarted {who}", " und {who} neu gestartet"),
+        [_] => say!(", and {who} is back", ", und {who} ist zurück"),
+        _ => say!(", and {who} are back", ", und {who} sind zurück"),
     }
 }
 

@@ -46,13 +46,6 @@ pub(super) fn reaches_all(leader: NodeId) -> String {
         "{leader} erreicht wieder alle laufenden Knoten"
     )
 }
-pub(super) fn are_back(nodes: &[NodeId]) -> String {
-    let who = names(nodes);
-    match nodes {
-        [_] => say!("{who} is back", "{who} ist zurück"),
-        _ => say!("{who} are back", "{who} sind zurück"),
-    }
-}
 pub(super) fn cannot_vote(a: NodeId, b: NodeId) -> String {
     let (a, b) = (node_name(a), node_name(b));
     say!(

@@ -3,6 +3,7 @@
 use super::Kind::{Effect, Leader, Plain};
 use super::claims::{LEGEND, counts_majority, hears_leader, is_open, running, timed_out};
 use super::{Case, Claim};
+use crate::conditions::rule::current_settings;
 use raft_sim::raft::RoleReason;
 use raft_sim::{Action, Event, EventKind, NodeId, Observed, Role, SubmissionState};
 
@@ -69,6 +70,14 @@ pub(super) const CLAIMS: &[Claim] = &[
             _ => true,
         })
     }),
+
+    (Plain, "Now stop the leader N", |c| c.facts.working_leader() == Some(c.node(0))),
+    (Plain, "Now cut the leader off", |c| c.facts.working_leader().is_some() && !c.facts.has_cuts()),
+    (Plain, "Now heal the network", |c| c.facts.has_cuts()),
+    (Plain, "Now repair the cluster", |c| running(c) < c.facts.0.nodes().into()),
+    (Plain, "See what the others do without it|See what each side can still do|Keep an eye on the logs", LEGEND),
+    (Plain, "(You|This page has) healed all links and restarted NS", |c| !c.facts.has_cuts() && c.all(0, |node| c.facts.runs(node) && c.facts.has_acted(|action| *action == Action::Restart { node }))),
+    (Plain, "The cut turned pre-vote on: nodes ask before they start an election", |c| current_settings(c.facts.0).pre_vote && !c.facts.0.settings().pre_vote),
 
     (Effect, "Too few nodes are running", |c| running(c) < c.facts.majority()),
     (Plain, "It takes # to elect or commit", |c| c.number(0) == c.facts.majority()),
