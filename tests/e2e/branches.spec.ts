@@ -106,7 +106,7 @@ for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
     expect(over, "overlapping buttons").toBe(0);
     await notice(lab).locator('[data-command="compare"]').click();
     await expect(other.locator("[data-node]")).toHaveCount(5);
-    await expect(page.locator("[data-first-difference]")).toContainText(/Both are the same up to [\d.]+ s\. Then:/);
+    await expect(page.locator("[data-first-difference]")).toContainText(/Both have the same story up to [\d.]+ s\. Then:/);
     const sign = lab.command("lane-compare");
     await expect(sign).toHaveAttribute("aria-pressed", "true");
     await sign.click();

@@ -382,6 +382,17 @@ const AREAS: Record<string, Checks> = {
       await user.press("resume-node");
       expect(await cluster.run(50, /from B/)).not.toHaveLength(0);
     },
+    "slow-disk repair-disk": async ({ user, cluster, page }) => {
+      await user.openMenu("B");
+      await user.press("slow-disk");
+      await shows(page, '[data-node="B"][data-faulty-disk]');
+      const [slow, usual] = await cluster.writeTimes(260);
+      near(slow!, 200, 2);
+      near(usual!, 2, 2);
+      await user.openMenu("B");
+      await user.press("repair-disk");
+      await shows(page, "[data-faulty-disk]", 0);
+    },
     "time-out": async ({ user, cluster }) => {
       await cluster.selectAndPress("B");
       await user.press("time-out");

@@ -37,7 +37,10 @@ test("a language chosen in the settings applies at once and is remembered", asyn
   // The change of language must not restart the run.
   await expect(page.locator('[data-node][data-role="leader"]').first()).toBeVisible();
   await expect(page.locator("[data-node]")).toHaveCount(5);
-  await expect(page.locator('[role="slider"][aria-valuetext]').first()).toHaveAttribute("aria-valuetext", / von /);
+  // While the run plays, a translator in the browser would get this text eight times a second.
+  await expect(lab.timeline()).not.toHaveAttribute("aria-valuetext");
+  await lab.timeline().focus();
+  await expect(lab.timeline()).toHaveAttribute("aria-valuetext", / von /);
   await page.goto("./?seed=7f3a");
   await expect(page.locator("html")).toHaveAttribute("lang", "de");
 });

@@ -2,7 +2,7 @@
 import { STEADY } from "./cluster.ts";
 import { download } from "./download.ts";
 import { countFrames, frameCost } from "./frames.ts";
-import { daily, drop, expect, type Lab, long, longVariant, remember, test } from "./lab.ts";
+import { daily, dragSlider, drop, expect, type Lab, long, longVariant, remember, test } from "./lab.ts";
 import { memory, MEMORY_MAX, watchMemory } from "./memory.ts";
 
 const SIZES = { desk: { width: 1440, height: 810 }, phone: { width: 390, height: 844 } };
@@ -64,6 +64,33 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     expect(await page.locator(".transport").boundingBox()).toEqual(bar);
   });
 }
+
+test("a slow disk shows on the ring and in the settings, until Repair all undoes it", async ({ lab, page }) => {
+  const { leader } = await openTraffic(lab, "1/2");
+  await lab.nodeCommand(leader, "slow-disk");
+  await expect(page.locator(".label .fact", { hasText: /^disk.200.ms$/ })).toBeVisible();
+  await expect(lab.node(leader)).toHaveAttribute("aria-label", /disk.200.ms/);
+  await expect(page.getByText("makes each write take 240 ms or more").first()).toBeVisible();
+  await lab.pause();
+  await page.keyboard.press("o");
+  await lab.unfold("conditions");
+  const slider = lab.command("flush");
+  await expect(slider).toHaveAttribute("aria-valuetext", /^2.200.ms$/);
+  await dragSlider(slider, Number(await slider.getAttribute("max")));
+  await expect(page.locator(".label .fact", { hasText: /^disk.5000.ms$/ })).toHaveCount(5);
+  await lab.command("repair-all").click();
+  await expect(page.locator("[data-faulty-disk]")).toHaveCount(0);
+});
+
+test("without a majority, Remove stays in the menu and says what helps", async ({ lab, page }) => {
+  const { leader } = await openTraffic(lab, "1/2");
+  await lab.pause();
+  for (const node of [leader, ...(await lab.inRole("follower")).slice(0, 2)]) await toggle(lab, node);
+  await lab.openMenu(leader);
+  // Playwright would wait for a button with `aria-disabled`, which a person can press.
+  await page.locator('.card [data-command="remove"]').click({ force: true });
+  await expect(page.locator("[data-notice]")).toContainText("Changing members needs a majority too. Restart a node.");
+});
 
 test("the board stands still under the pointer, and then follows the log again @chromium", long, async ({ lab, page }) => {
   const { leader } = await openTraffic(lab, "1/2");

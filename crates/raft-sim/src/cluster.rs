@@ -248,6 +248,7 @@ impl Cluster {
         self.events_at_now += 1;
         self.events += 1;
         self.dispatch(item);
+        self.notice_outage();
         true
     }
 

@@ -31,3 +31,5 @@ pub const SPLIT_KEY: &str = "x";
 pub const PAUSE: Micros = Micros::from_millis(40);
 /// The shortest pause. Without one, a cluster without delays would write forever at one instant.
 pub const PAUSE_MIN: Micros = Micros::from_millis(1);
+/// The shortest wait for a confirmation that is an [`Outage`].
+pub const OUTAGE_MIN: Micros = Micros::from_millis(200);

@@ -99,9 +99,7 @@ impl App {
         let changed = self.refresh();
         if !changed {
             nouns::paint(&self.visit.lab, &self.shown.caption.about);
-            self.frames
-                .head
-                .update_aria(self.visit.lab.now(), self.visit.lab.end());
+            self.frames.head.update_aria(&self.visit.lab);
         }
         changed
     }

@@ -299,9 +299,7 @@ impl Component for App {
         if is_first {
             first_picture::remove();
         }
-        self.frames
-            .head
-            .update_aria(self.visit.lab.now(), self.visit.lab.end());
+        self.frames.head.update_aria(&self.visit.lab);
         if self.visit.layout.shows(Panel::Spacetime) {
             self.panels.diagram.fit(&self.visit.lab);
         }

@@ -167,7 +167,7 @@ impl App {
                     <div class="tools">
                         // The row already has a button that splits the network.
                         if !scenes && section != Section::Logs && !self.visit.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
-                        if self.shown.facts.down && Command::RepairAll.available(&self.shown.facts) && section != Section::Logs {
+                        if self.shown.facts.has_faulty_node && Command::RepairAll.available(&self.shown.facts) && section != Section::Logs {
                             <CommandButton command={Command::RepairAll} icon={Some(Icon::Heal)} facts={self.shown.facts} onclick={page.on(Request::Command)}
                                            class="scene strong" />
                         } else if self.shown.facts.cut && section != Section::Logs {
@@ -329,7 +329,8 @@ impl App {
                 { self.rules_off(None) }
                 { moments::note_view(page, &self.sharing.export.onannotation()) }
                 // Without buttons, the stage itself must be focusable to receive key presses.
-                <main class="stage" id="stage" tabindex={(!controls).then_some("0")} aria-label={i18n::STAGE.now()} data-view="ring">
+                <main class="stage" id="stage" tabindex={(!controls).then_some("0")} aria-label={i18n::STAGE.now()} data-view="ring"
+                      onclick={(controls && !hands_on).then(|| embedded.on_inert_click())}>
                     <div inert={!hands_on}>{ self.controls.pointer.view(&self.stage) }</div>
                     if hands_on { { self.controls.popovers.view(page, &self.stage) } }
                     <div class="stage-foot">{ self.notice_view(ctx) }</div>

@@ -12,11 +12,16 @@ use crate::stage::svg::{
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, decimal, push_decimal};
 use raft_lab::modes::focus::Focus;
+use raft_lab::topology::disks::DiskFault;
 use raft_lessons::Sign;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;
 
 pub(crate) const CROWN_PATH: &str = "M-11 0l-3.5 -11.5l8 5l6.5 -8.5l6.5 8.5l8 -5l-3.5 11.5z";
+
+/// A cylinder with two platters.
+const DISK_PATH: &str =
+    "M-8 -6a8 3.2 0 0 1 16 0v12a8 3.2 0 0 1 -16 0zM-8 -6a8 3.2 0 0 0 16 0M-8 0a8 3.2 0 0 0 16 0";
 
 pub(crate) struct NodeSvg {
     group: Element,
@@ -28,6 +33,7 @@ pub(crate) struct NodeSvg {
     crown: Element,
     bars: Element,
     breaks: Element,
+    faulty_disk: Element,
     shown_name: LastDrawn<Option<Letter>>,
     fact_text: Element,
     /// The level of detail of the label.
@@ -52,7 +58,7 @@ pub(crate) struct NodeSvg {
     ticks: LastDrawn<bool>,
     drawn_votes: LastDrawn<Option<Votes>>,
     hue: LastDrawn<u64>,
-    fact: LastDrawn<(Fact, u64)>,
+    fact: LastDrawn<(Fact, u64, Option<DiskFault>)>,
     /// The state at the last paint: true if the node was leader, and its commit index.
     before: Option<(bool, u64)>,
     selected: LastDrawn<bool>,
@@ -89,6 +95,8 @@ impl NodeSvg {
             "d",
             "M-8.5 0a8.5 8.5 0 1 0 17 0a8.5 8.5 0 1 0 -17 0zM-3.5 -3.5l7 7M3.5 -3.5l-7 7",
         );
+        let faulty_disk = make("path", "faulty-disk");
+        set(&faulty_disk, "d", DISK_PATH);
         let name_text = make("text", "name");
         let votes = make("g", "votes");
         for part in [
@@ -104,6 +112,7 @@ impl NodeSvg {
             &votes,
             &bars,
             &breaks,
+            &faulty_disk,
         ] {
             append(&group, part);
         }
@@ -128,6 +137,7 @@ impl NodeSvg {
             crown,
             bars,
             breaks,
+            faulty_disk,
             name: name_text,
             shown_name: LastDrawn::default(),
             fact_text,
@@ -203,6 +213,7 @@ impl NodeSvg {
             move_to(&self.bars, Point::new(0.0, layout.radius * 0.58), &mut text);
             let corner = -layout.radius * 0.75;
             move_to(&self.breaks, Point::new(corner, corner), &mut text);
+            move_to(&self.faulty_disk, Point::new(-corner, -corner), &mut text);
         }
         set(&self.fact_text, "text-anchor", position.side.anchor());
         self.label = Some((*position, layout.font));
@@ -314,8 +325,14 @@ impl NodeSvg {
             set(&self.group, "data-hue", &hue);
             set(&self.label_group, "data-hue", &hue);
         }
-        if self.fact.changes_to((mark.fact, mark.term)) {
+        if self.fact.changes_to((mark.fact, mark.term, mark.disk)) {
+            set_flag(&self.group, "data-faulty-disk", mark.disk.is_some());
             let label_text = match self.label_detail {
+                LabelDetail::All
+                    if let (Fact::Nothing | Fact::Leads, Some(fault)) = (mark.fact, mark.disk) =>
+                {
+                    texts::disk_fault(fault)
+                }
                 LabelDetail::All => {
                     (self.short_label(mark)).unwrap_or_else(|| fact_text(mark.fact, mark.term))
                 }
@@ -355,6 +372,10 @@ impl NodeSvg {
             if let Some(member) = member {
                 status.push_str(", ");
                 status.push_str(&member);
+            }
+            if let Some(fault) = mark.disk {
+                status.push_str(", ");
+                status.push_str(&texts::disk_fault(fault));
             }
             if is_absent {
                 status.push_str(", ");

@@ -30,6 +30,7 @@ use raft_lab::nouns::Marked;
 use raft_lab::story::about::About;
 use raft_lab::story::lines::Repair;
 use raft_lab::story::step::Step;
+use raft_lab::topology::disks::DiskFault;
 use raft_lab::topology::membership::has_been_member;
 use raft_sim::{
     Instant, LogId, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView, Observed,
@@ -119,6 +120,7 @@ pub struct NodeMark {
     /// The votes of the current election or pre-vote, if the node is a candidate or pre-candidate.
     pub votes: Option<Votes>,
     pub membership: Membership,
+    pub disk: Option<DiskFault>,
     /// True if the node violates an invariant.
     pub breaks: bool,
     pub commit: u64,
@@ -318,6 +320,7 @@ impl NodeMark {
             fact: Fact::of(node, votes, membership, received),
             votes: votes.filter(|_| node.running != Running::Stopped),
             membership,
+            disk: None,
             breaks: false,
             commit: status.commit.0,
             vote: status.vote,

@@ -3,6 +3,7 @@
 use crate::i18n::Text;
 use crate::stage::scene::ClientState;
 use raft_lab::say;
+use raft_lab::topology::disks::DiskFault;
 use std::fmt::Display;
 
 pub const LOGS: Text = Text::new("The logs", "Die Logs");
@@ -147,6 +148,16 @@ pub fn behind(count: u64) -> [String; 3] {
 
 pub fn with_term(fact: &str, term: u64) -> String {
     say!("{fact}, term {term}", "{fact}, Term {term}")
+}
+
+pub fn disk_fault(fault: DiskFault) -> String {
+    match fault {
+        DiskFault::Slow(flush) => {
+            let flush = raft_lab::format::span(flush).replace(' ', "\u{a0}");
+            say!("disk {flush}", "Platte {flush}")
+        }
+        DiskFault::Stalled => say!("disk stalled", "Platte hängt"),
+    }
 }
 
 pub fn voted(term: u64, candidate: impl Display) -> String {

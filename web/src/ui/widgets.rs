@@ -54,6 +54,12 @@ pub struct SliderProps {
     #[prop_or_default]
     pub min: u32,
     pub max: u32,
+    /// Above this value, one step of the slider is a hundred units.
+    #[prop_or(u32::MAX)]
+    pub fine_max: u32,
+    /// The largest value, if the slider sets several that differ. `value` is then the smallest.
+    #[prop_or_default]
+    pub differs_up_to: Option<u32>,
     /// Called when the slider is released.
     pub onchange: Callback<u32>,
 }
@@ -62,11 +68,22 @@ pub struct SliderProps {
 /// causes one action.
 #[component]
 pub fn Slider(props: &SliderProps) -> Html {
+    const COARSE_STEP: u32 = 100;
+    let fine_max = props.fine_max;
+    let position_of = |value: u32| value.min(fine_max) + value.saturating_sub(fine_max) / COARSE_STEP;
+    let value_at =
+        move |position: u32| position.min(fine_max) + position.saturating_sub(fine_max) * COARSE_STEP;
     let onchange = props
         .onchange
-        .reform(|text: String| text.parse().unwrap_or_default());
-    let draft = use_draft(props.value.to_string(), onchange);
-    let text = with_unit(f64::from(draft.shown.parse().unwrap_or(props.value)), props.unit);
+        .reform(move |text: String| value_at(text.parse().unwrap_or_default()));
+    // Between values that differ, so that it can be moved to either.
+    let position = position_of(props.value).midpoint(position_of(props.differs_up_to.unwrap_or(props.value)));
+    let draft = use_draft(position.to_string(), onchange);
+    let dragged = draft.shown.parse().ok().filter(|shown| *shown != position);
+    let text = match (dragged, props.differs_up_to) {
+        (None, Some(most)) => format!("{}\u{2013}{}", props.value, with_unit(most.into(), props.unit)),
+        _ => with_unit(dragged.map_or(props.value, value_at).into(), props.unit),
+    };
     // A drag that is cancelled, or that ends where it began, fires no `change`.
     let release = draft.commit.reform(|_: PointerEvent| ());
     // The slider needs `aria-label`, because a `<label>` names only its first control, here the `<output>`.
@@ -74,7 +91,7 @@ pub fn Slider(props: &SliderProps) -> Html {
         <label class="dial">
             <span class="dial-label">{ &props.label }</span>
             <output class="dial-value">{ text.clone() }</output>
-            <input type="range" min={props.min.to_string()} max={props.max.to_string()} value={draft.shown}
+            <input type="range" min={props.min.to_string()} max={position_of(props.max).to_string()} value={draft.shown}
                    data-command={props.name} aria-label={props.label.clone()} aria-valuetext={text} oninput={draft.oninput}
                    onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />
         </label>

@@ -5,6 +5,7 @@ use crate::actions::client;
 use crate::conditions::{self, default_run, forced_election, rule, split};
 use crate::narration::notices::Offer;
 use crate::playback::clock::Speed;
+use crate::topology::disks::{SLOW, disk_repair};
 use crate::topology::running::repairs;
 use crate::{i18n, texts};
 use raft_sim::raft::{Change, Step};
@@ -67,6 +68,19 @@ pub(crate) fn toggle_failing(lab: &mut Lab) {
     client::set_writing(lab, true);
     lab.change(|_, modes| modes.failing.start());
     lab.notify(i18n::FAILING_BEGINS);
+}
+
+/// The cost of a slow disk shows only while the client writes, which it does not in the opening.
+pub(crate) fn slow_disk(lab: &mut Lab, node: NodeId) {
+    if lab.is_in_opening() {
+        lab.end_opening();
+        client::set_writing(lab, true);
+    }
+    lab.act(Action::SetDisk { node, dials: SLOW });
+}
+
+pub(crate) fn repair_disk(lab: &mut Lab, node: NodeId) {
+    lab.act_together(disk_repair(lab.cluster(), node));
 }
 
 pub(crate) fn repair_all(lab: &mut Lab) {
@@ -138,7 +152,7 @@ mod tests {
     #[test]
     fn stop_and_split_depose_the_leader_in_sight_and_refuse_a_second_click() {
         for command in [Command::StopLeader, Command::SplitNetwork] {
-            for nodes in 3..=7 {
+            for nodes in (3..=7).filter(|nodes| command == Command::StopLeader || nodes % 2 == 1) {
                 let mut lab = with_leader(nodes);
                 let old = lab.cluster().leader().unwrap();
                 assert!(command.run(&mut lab) && lab.notice().is_none());
@@ -151,6 +165,38 @@ mod tests {
     }
 
     #[test]
+    fn even_cluster_is_split_in_half() {
+        for nodes in [4, 6] {
+            let mut lab = with_leader(nodes);
+            Command::SplitNetwork.run(&mut lab);
+            let sides = crate::topology::islands::islands(lab.run());
+            assert_eq!(sides[0].len(), sides[1].len());
+            assert!(lab.caption().why.contains("odd"), "{:?}", lab.caption());
+        }
+    }
+
+    #[test]
+    fn repair_all_ends_a_slow_write_that_has_begun_and_a_stall() {
+        let mut lab = with_leader(5);
+        client::set_writing(&mut lab, true);
+        let node = lab.cluster().leader().unwrap();
+        let flush = Micros::from_millis(5_000);
+        let dials = raft_sim::DiskSettings { flush, ..SLOW };
+        let follower = NodeId(node.0 % 5 + 1);
+        lab.act_all([
+            Action::StallDisk { node: follower },
+            Action::SetDisk { node, dials },
+        ]);
+        story_after(&mut lab, 400);
+        assert!(lab.facts().has_faulty_node);
+        Command::RepairAll.run(&mut lab);
+        let story = story_after(&mut lab, 100);
+        assert!(!lab.facts().has_faulty_node);
+        assert!(lab.run().writes().outages()[0].to.is_some());
+        assert_eq!(story.matches("You stalled").count(), 1, "{story}");
+    }
+
+    #[test]
     fn one_command_repairs_all_faults_and_heal_all_only_the_links() {
         let [a, b, c, d, e] = [1, 2, 3, 4, 5].map(NodeId);
         let mut lab = with_leader(5);
@@ -159,7 +205,7 @@ mod tests {
         lab.act_all([Action::Pause { node: d }, Action::Suspend { node: e }]);
         lab.toggle_link(d, e);
         Command::HealAll.run(&mut lab);
-        assert!(lab.facts().down && !lab.facts().cut);
+        assert!(lab.facts().has_faulty_node && !lab.facts().cut);
         lab.toggle_link(d, e);
         Command::RepairAll.run(&mut lab);
         assert!(!Command::RepairAll.available(&lab.facts()));

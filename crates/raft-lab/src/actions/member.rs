@@ -2,8 +2,6 @@
 
 use crate::Lab;
 use crate::topology::membership::Membership;
-use crate::topology::stale_leader::{followed, texts};
-use raft_lessons::Kind;
 use raft_sim::raft::{Change, Configuration, Step, Transition};
 use raft_sim::{Action, NodeId};
 
@@ -33,8 +31,9 @@ pub fn hand_over(lab: &mut Lab, to: NodeId) {
 }
 
 fn show_no_leader_error(lab: &mut Lab) {
-    let times_out = lab.allowed().refusal(&[Kind::TimeOut]).is_none();
-    lab.show_error(texts::no_leader_to_ask(followed(lab.cluster()), times_out));
+    if let Some(why) = lab.facts().change_refusal() {
+        lab.show_error(why);
+    }
 }
 
 /// Returns the change that gives the nodes in `wanted` their new membership. Nodes that already have it are
@@ -119,6 +118,16 @@ mod tests {
             made.steps(),
             [Step::Remove(NodeId(2)), Step::AddLearner(NodeId(4))]
         );
+    }
+
+    #[test]
+    fn removal_without_a_majority_advises_a_restart() {
+        let mut lab = with_leader();
+        lab.act_all([1, 2, 3].map(|node| Action::Stop { node: NodeId(node) }));
+        lab.advance_to(Instant(3_000_000));
+        Command::Remove.run_on(NodeId(1), &mut lab);
+        let advice = "Changing members needs a majority too. Restart a node.";
+        assert_eq!(lab.notice().unwrap().text, advice);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Reasons why a command is unavailable, as texts for the user: the current challenge forbids the command, or
 //! the state of the cluster does not allow it.
 
+use crate::command::texts::{CHANGE_NEEDS_MAJORITY, LEADER_NEEDS_MAJORITY};
 use crate::command::{Command, Facts};
 use crate::conditions::texts::{HAS_VARIANT, VARIANT_IS_FIXED};
 use crate::i18n::Text;
@@ -15,7 +16,9 @@ impl Facts {
     /// one.
     pub fn change_refusal(&self) -> Option<String> {
         let member = &self.member;
-        Some(if !member.has_leader {
+        Some(if !member.has_leader && member.lacks_majority {
+            LEADER_NEEDS_MAJORITY.into()
+        } else if !member.has_leader {
             let times_out = self.allowed.refusal(&[Kind::TimeOut]).is_none();
             no_leader_to_ask(member.followed, times_out)
         } else if member.hands_over {
@@ -26,6 +29,15 @@ impl Facts {
             texts::JOINT_IN_PROGRESS.into()
         } else {
             return None;
+        })
+    }
+
+    /// The same for a change of members. Without a majority, it does not help to wait.
+    pub fn member_change_refusal(&self) -> Option<String> {
+        let why = self.change_refusal()?;
+        Some(match self.member.lacks_majority {
+            true => CHANGE_NEEDS_MAJORITY.into(),
+            false => why,
         })
     }
 }
@@ -68,7 +80,7 @@ pub(super) fn not_stopped(facts: &Facts) -> Option<String> {
 
 pub(super) fn member_change(facts: &Facts) -> Option<String> {
     let unselected = || facts.node.is_none().then(|| texts::SELECT_A_NODE.into());
-    facts.change_refusal().or_else(unselected)
+    facts.member_change_refusal().or_else(unselected)
 }
 
 pub(super) fn variant(facts: &Facts) -> Option<String> {

@@ -6,6 +6,7 @@ use crate::conditions::variant::Variant;
 use crate::modes::drawing::AbsenceReason;
 use crate::playback::clock::Speed;
 use crate::selection::messages::in_flight;
+use crate::topology::disks::DiskFault;
 use crate::topology::islands::islands;
 use crate::topology::running::revivals;
 use raft_sim::{Direction, NodeId, Observed, Role, Running};
@@ -24,6 +25,8 @@ pub struct Facts {
     pub node: Option<Running>,
     /// `true` if the selected node is the leader.
     pub leads: bool,
+    /// `true` if the disk of the selected node is slow or stalled.
+    pub has_faulty_disk: bool,
     /// `true` if a message in flight is selected.
     pub message: bool,
     /// `true` if any message is in flight.
@@ -34,8 +37,8 @@ pub struct Facts {
     pub stalled: bool,
     /// `true` if any link is cut.
     pub cut: bool,
-    /// `true` if any member is stopped, paused or suspended.
-    pub down: bool,
+    /// `true` if any member is stopped, paused or suspended, or if a disk is slow or stalled.
+    pub has_faulty_node: bool,
     /// `true` if a partition has split the network.
     pub split: bool,
     /// `true` if the client keeps writing.
@@ -90,6 +93,7 @@ impl Facts {
         let is_in_tour = lab.modes().chapter().is_some_and(|open| open.number().is_some());
         // A table is no run yet.
         let is_at_table = lab.modes().logs().is_some_and(|logs| !logs.is_watching());
+        let has_faulty_disk = |node| DiskFault::of(cluster, node).is_some();
         let samples = history.viewed().journal().samples();
         Self {
             at_start: lab.run().place() == lab.run().start(),
@@ -103,12 +107,13 @@ impl Facts {
             zoomed: lab.playback().is_zoomed(),
             node: node.and_then(running),
             leads: node.is_some_and(|node| cluster.role(node) == Some(Role::Leader)),
+            has_faulty_disk: node.is_some_and(has_faulty_disk),
             message: lab.message().is_some(),
             in_flight: in_flight(cluster).next().is_some(),
             custom_timeouts: history.has_custom_timeouts(),
             stalled: history.has_stalled_disk(),
             cut: cluster.links().any(|link| link.cut),
-            down: !revivals(cluster).is_empty(),
+            has_faulty_node: !revivals(cluster).is_empty() || cluster.node_ids().any(has_faulty_disk),
             split: !islands(lab.run()).is_empty(),
             writing: cluster.is_writing(),
             failing: lab.modes().failing.is_on() && !lab.is_in_lesson(),

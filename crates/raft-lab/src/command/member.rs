@@ -2,6 +2,7 @@
 
 use crate::command::Facts;
 use crate::topology::membership::Membership;
+use crate::topology::running::Voters;
 use crate::topology::stale_leader::{StaleLeader, followed};
 use raft_sim::{Cluster, NodeId, Observed, Role, Running};
 
@@ -12,6 +13,8 @@ pub struct MemberFacts {
     pub selected: Option<Membership>,
     /// `true` if a running node is the leader.
     pub has_leader: bool,
+    /// `true` if fewer voters run than a majority.
+    pub lacks_majority: bool,
     /// The node with the most followers, if no running node is the leader.
     pub followed: Option<StaleLeader>,
     /// `true` if the cluster is in a joint configuration.
@@ -41,6 +44,7 @@ impl MemberFacts {
         Self {
             selected: node.map(|node| Membership::within(&configuration, node)),
             has_leader: leader.is_some(),
+            lacks_majority: Voters::of(cluster).are_too_few(),
             followed: followed(cluster),
             joint: configuration.is_joint(),
             pending: leading

@@ -60,6 +60,8 @@ pub enum Command {
     Restart,
     PauseNode,
     ResumeNode,
+    SlowDisk,
+    RepairDisk,
     TimeOut,
     AddLearner,
     Promote,
@@ -213,11 +215,13 @@ impl Group {
 
 impl Command {
     /// Commands in the menu of a node.
-    pub const FOR_NODE: [Self; 7] = [
+    pub const FOR_NODE: [Self; 9] = [
         Self::Stop,
         Self::Restart,
         Self::PauseNode,
         Self::ResumeNode,
+        Self::SlowDisk,
+        Self::RepairDisk,
         Self::TimeOut,
         Self::MakeLeader,
         Self::Remove,

@@ -306,6 +306,22 @@ mod tests {
         assert_eq!(hits.len(), TABLE.len() - 2);
     }
 
+    #[test]
+    fn words_of_an_outage_report_find_its_fault_first() {
+        for (words, choice) in [
+            ("GC pause", Choice::Command(Command::PauseNode)),
+            ("slow disk", Choice::Command(Command::SlowDisk)),
+            ("two data centers", Choice::Command(Command::SplitNetwork)),
+            ("two data centres", Choice::Command(Command::SplitNetwork)),
+        ] {
+            assert_eq!(search(words, &facts())[0].choice, choice, "{words}");
+        }
+        assert_eq!(
+            search("Cloudflare", &facts())[0].label,
+            "Tour: When only some links fail"
+        );
+    }
+
     /// Tests words that people type if they do not know the name of a command.
     #[test]
     fn common_search_words_find_the_expected_command_first() {

@@ -186,6 +186,18 @@ pub const TABLE: &[Entry] = &[
         NodeAction(|node| Action::Resume { node })).acts(&[Kind::Pause])
         .when(|facts| matches!(facts.node, Some(Running::Paused)))
         .otherwise(|facts| disabled::not_running_or(facts, texts::RUNS_ALREADY)),
+    entry(Command::SlowDisk, Group::Node, "slow-disk", &[],
+        || (Text::new("Slow its disk", "Platte bremsen"),
+            Text::new("Make the disk of the selected node take 200 ms for each write. Its details have other values.", "Lässt die Platte des gewählten Knotens 200 ms je Schreibvorgang brauchen. Andere Werte gibt es in seinen Details.")),
+        OnNode(cluster::slow_disk)).acts(&[Kind::Dials]).not_in_challenges().needs(Requirement::Simulation)
+        .when(|facts| matches!(facts.node, Some(Running::Running)) && !facts.has_faulty_disk)
+        .otherwise(|facts| disabled::not_running_or(facts, super::texts::DISK_IS_FAULTY)),
+    entry(Command::RepairDisk, Group::Node, "repair-disk", &[],
+        || (Text::new("Repair its disk", "Platte reparieren"),
+            Text::new("Let the slow or stalled disk of the selected node work as usual.", "Lässt die langsame oder hängende Platte des gewählten Knotens wieder normal arbeiten.")),
+        OnNode(cluster::repair_disk)).acts(&[Kind::Dials]).not_in_challenges().needs(Requirement::Simulation)
+        .when(|facts| facts.has_faulty_disk)
+        .otherwise(|facts| Some(if facts.node.is_some() { super::texts::DISK_WORKS } else { texts::SELECT_A_NODE }.into())),
     entry(Command::TimeOut, Group::Node, "time-out", &["t"],
         || (Text::new("Start an election", "Wahl starten"),
             Text::new("Make the election timer of the selected node run out.", "Lässt den Wahl-Timer des gewählten Knotens ablaufen.")),
@@ -325,7 +337,7 @@ pub const TABLE: &[Entry] = &[
             Text::new("Start another node, and make it a voter of this cluster.", "Startet einen weiteren Knoten und gibt ihm eine Stimme in diesem Cluster.")),
         Change(cluster::add_voter)).acts(&[Kind::Members])
         .when(|facts| facts.nodes < raft_sim::Settings::NODES_MAX && facts.member.can_change())
-        .otherwise(|facts| facts.change_refusal().or_else(|| Some(texts::NO_MORE_NODES.into()))),
+        .otherwise(|facts| facts.member_change_refusal().or_else(|| Some(texts::NO_MORE_NODES.into()))),
     entry(Command::AddSpareNode, Group::Cluster, "add-spare-node", &[],
         || (Text::new("Add a spare node", "Reserveknoten hinzufügen"),
             Text::new("Start another node. To let it join the cluster, add it as a learner or change the members.", "Startet einen weiteren Knoten. Damit er zum Cluster gehört, nimm ihn als Lernenden auf oder ändere die Mitglieder.")),
@@ -336,7 +348,7 @@ pub const TABLE: &[Entry] = &[
             Text::new("Choose the voters and learners of the cluster.", "Legt fest, wer im Cluster stimmberechtigt ist und wer lernt.")),
         Page).acts(&[Kind::Members])
         .when(|facts| facts.member.can_change())
-        .otherwise(Facts::change_refusal),
+        .otherwise(Facts::member_change_refusal),
     entry(Command::LeaveJoint, Group::Cluster, "leave-joint", &[],
         || (Text::new("End the joint configuration", "Gemeinsame Konfiguration beenden"),
             Text::new("Let the new voters decide alone.", "Lässt die neuen Stimmberechtigten allein entscheiden.")),
@@ -369,9 +381,9 @@ pub const TABLE: &[Entry] = &[
         .otherwise(|_| Some(texts::NO_LINK_CUT.into())),
     entry(Command::RepairAll, Group::Cluster, "repair-all", &[],
         || (Text::new("Repair all", "Alles beheben"),
-            Text::new("Bring back every stopped or paused node, and heal every link.", "Holt jeden gestoppten oder pausierten Knoten zurück und stellt jede Verbindung wieder her.")),
+            Text::new("Bring back every stopped or paused node, repair every disk, and heal every link.", "Holt jeden gestoppten oder pausierten Knoten zurück, repariert jede Platte und stellt jede Verbindung wieder her.")),
         Change(cluster::repair_all)).acts(&[Kind::Stop, Kind::Cut]).not_in_challenges().needs(Requirement::Simulation)
-        .when(|facts| (facts.down || facts.cut) && !facts.in_lesson)
+        .when(|facts| (facts.has_faulty_node || facts.cut) && !facts.in_lesson)
         .otherwise(|facts| (!facts.in_lesson).then(|| texts::NOTHING_TO_REPAIR.into())),
     entry(Command::Preset(Preset::Normal), Group::Cluster, "preset-normal", &[],
         || (Text::new("Normal conditions", "Bedingungen: normal"),

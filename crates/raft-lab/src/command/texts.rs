@@ -18,3 +18,16 @@ pub(super) const FAILING_NEEDS: Text = Text::new(
     "This needs a cluster of at least three nodes in the lab.",
     "Dafür braucht es im Labor einen Cluster mit mindestens drei Knoten.",
 );
+pub(super) const DISK_IS_FAULTY: Text = Text::new(
+    "Its disk is already slow or stalled.",
+    "Seine Platte ist schon langsam oder hängt.",
+);
+pub(super) const DISK_WORKS: Text = Text::new("Its disk works as usual.", "Seine Platte arbeitet normal.");
+pub(super) const CHANGE_NEEDS_MAJORITY: Text = Text::new(
+    "Changing members needs a majority too. Restart a node.",
+    "Auch eine Änderung der Mitglieder braucht eine Mehrheit. Starte einen Knoten neu.",
+);
+pub(super) const LEADER_NEEDS_MAJORITY: Text = Text::new(
+    "There is no leader, and electing one needs a majority. Restart a node.",
+    "Es gibt keinen Leader, und eine Wahl braucht eine Mehrheit. Starte einen Knoten neu.",
+);

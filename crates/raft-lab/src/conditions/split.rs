@@ -7,10 +7,11 @@ use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, PacketKind, R
 /// How long each trial waits for the new leader.
 const ELECTION_WAIT_MAX: Micros = Micros::from_millis(600);
 
-/// Returns each small side that has the leader and neighbours on the ring, as many as leave the others a majority.
+/// Returns each small side that has the leader and neighbours on the ring, as many as leave it no majority. An even
+/// cluster is split in half, as between two data centres.
 fn sides(cluster: &Cluster) -> impl Iterator<Item = Vec<NodeId>> {
     let voters = voters_from_leader(cluster);
-    let followers = (voters.len().saturating_sub(1) / 2).saturating_sub(1);
+    let followers = (voters.len() / 2).saturating_sub(1);
     let last = if followers == 0 {
         1
     } else {

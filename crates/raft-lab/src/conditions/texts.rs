@@ -6,7 +6,7 @@ use crate::conditions::variant::Variant;
 use crate::format::span;
 use crate::i18n::Text;
 use crate::say;
-use raft_sim::{Micros, NodeId};
+use raft_sim::{Cluster, Micros, NodeId};
 
 pub const fn preset(preset: Preset) -> Text {
     match preset {
@@ -92,11 +92,7 @@ pub fn played_again(new_variant: Option<Variant>, switched: &[(Rule, bool)], lef
         text.push_str(&format!(", {}", variant(new)));
     }
     for (rule, on) in switched {
-        let rule = rule_name(*rule);
-        text.push_str(&match on {
-            true => say!(", {rule} on", ", mit {rule}"),
-            false => say!(", {rule} off", ", ohne {rule}"),
-        });
+        text.push_str(&format!(", {}", rule_state(*rule, *on)));
     }
     text.push_str(&say!(", up to the same moment.", ", bis zum selben Zeitpunkt."));
     match left_out {
@@ -117,6 +113,30 @@ pub const TOO_LONG_TO_REPEAT: Text = Text::new(
     "This run is too long to be replayed.",
     "Dieser Lauf ist zu lang, um noch einmal gespielt zu werden.",
 );
+
+pub(crate) fn rule_state(rule: Rule, on: bool) -> String {
+    let rule = rule_name(rule);
+    match on {
+        true => say!("{rule} on", "mit {rule}"),
+        false => say!("{rule} off", "ohne {rule}"),
+    }
+}
+
+/// Names the size, the seed and the sessions of a cluster.
+pub(crate) fn cluster_settings(cluster: &Cluster) -> [String; 3] {
+    let seed = cluster.seed();
+    [
+        match cluster.settings().nodes {
+            1 => say!("1 node", "1 Knoten"),
+            nodes => say!("{nodes} nodes", "{nodes} Knoten"),
+        },
+        say!("seed {seed:x}", "Seed {seed:x}"),
+        match cluster.settings().client.sessions {
+            true => say!("sessions on", "mit Sitzungen"),
+            false => say!("sessions off", "ohne Sitzungen"),
+        },
+    ]
+}
 
 pub fn switch_rule(rule: Rule, on: bool) -> String {
     let rule = rule_name(rule);

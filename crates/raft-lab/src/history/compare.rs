@@ -2,6 +2,9 @@
 //! shown at the same simulated time.
 
 use crate::EVENTS_PER_FRAME_MAX;
+use crate::conditions::rule::Rule;
+use crate::conditions::texts;
+use crate::conditions::variant::Variant;
 use crate::history::History;
 use crate::history::branches::BranchId;
 use crate::history::walk::{Difference, DifferenceSearch, SearchProgress};
@@ -71,6 +74,24 @@ impl History {
     /// Returns the run of the other branch, which the second stage shows.
     pub fn other_run(&self) -> Option<&Run> {
         self.branches.get(self.compare.as_ref()?.other)?.run()
+    }
+
+    /// Returns the names of the current and the other branch: the settings in which they differ, unless the user has
+    /// named them.
+    pub fn compared_names(&self) -> Option<[String; 2]> {
+        let ids = [self.branches.current(), self.compare.as_ref()?.other];
+        let settings = [&self.run, self.other_run()?].map(setting_names);
+        Some([0, 1].map(|side| {
+            let differing = settings[side]
+                .iter()
+                .filter(|name| !settings[1 - side].contains(name));
+            let differing = Vec::from_iter(differing.map(String::as_str));
+            let is_named = (self.branches.get(ids[side])).is_some_and(|branch| branch.custom_name.is_some());
+            match is_named || differing.is_empty() {
+                true => self.branches.name(ids[side]),
+                false => differing.join(", "),
+            }
+        }))
     }
 
     /// Returns the cluster that the panels show.
@@ -174,11 +195,28 @@ impl History {
         } else {
             run.advance_within(now, EVENTS_PER_FRAME_MAX);
         }
-        if let Some(difference) = compare.first.found() {
+        if let Some(difference) = compare.first.found().filter(|found| found.follows_same_records) {
             sync_to_same_event(&self.run, run, difference);
         }
         compare.feed.follow(run.cluster());
     }
+}
+
+/// Names the settings with which a run ends.
+fn setting_names(run: &Run) -> Vec<String> {
+    let cluster = run.cluster();
+    let rules = Rule::ALL.map(|rule| {
+        let mut switches = run
+            .actions()
+            .iter()
+            .filter_map(|done| Rule::switched_by(&done.action));
+        let last = switches.rfind(|(switched, _)| *switched == rule);
+        texts::rule_state(rule, last.map_or(rule.is_on(cluster.settings()), |(_, on)| on))
+    });
+    let mut names = vec![texts::variant(Variant::of(cluster)).into()];
+    names.extend(rules);
+    names.extend(texts::cluster_settings(cluster));
+    names
 }
 
 /// Moves the other run to the same event as the current run. The same time is not enough, because many events

@@ -1,15 +1,23 @@
-//! Search for the first difference between two runs. It compares their journals record by record. The runs
-//! can be two branches, or a run in which a rule of Raft is switched off and the same run with correct Raft.
+//! Search for the first difference between two runs. The runs can be two branches, or a run in which a rule of
+//! Raft is switched off and the same run with correct Raft.
+//!
+//! Only news counts, since another setting shifts timers and messages long before it matters. If a run breaks a rule
+//! of the paper, every record counts: the first one that differs is the decision of that rule.
 
+use crate::conditions::deviations::Deviations;
 use crate::history::branches::{divergence, start_alike};
-use raft_sim::{EventId, Instant, Record, Recording, ReplayError, Run, Stamp};
+use raft_sim::{
+    Action, Event, EventId, EventKind, Instant, Record, Recording, ReplayError, Role, Run, Stamp,
+};
 
-/// A search in progress. All records before `next` are equal in both runs.
+/// A search in progress. Before `next`, the runs have no difference.
 #[derive(Debug)]
 pub struct DifferenceSearch {
     sides: [Run; 2],
-    next: EventId,
+    next: [EventId; 2],
     until: Instant,
+    counts_every_record: bool,
+    have_same_start: bool,
 }
 
 /// Progress of a search.
@@ -26,8 +34,10 @@ pub enum SearchProgress {
 /// First difference: the next record of each run after their common part.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
-    /// One record for each run, or `None` if nothing more happens in that run.
+    /// One record for each run, or `None` if it has no more news.
     pub sides: [Option<Record>; 2],
+    /// `true` if the runs have the very same records before it.
+    pub follows_same_records: bool,
 }
 
 impl Difference {
@@ -70,25 +80,83 @@ impl DifferenceSearch {
         // Start after the records that both runs have already written. These records are equal, because
         // neither run has reached the first difference. Runs with different settings or seeds have written
         // only their startup events, which are not compared.
-        let next = end(first).max(end(second));
-        Self { sides, next, until }
+        let next = [end(first).max(end(second)); 2];
+        let deviates = |run: &Run| !Deviations::of(run.cluster()).is_empty();
+        Self {
+            counts_every_record: deviates(first) || deviates(second),
+            have_same_start: start_alike(first, second),
+            sides,
+            next,
+            until,
+        }
     }
 
     /// Compares up to `records_max` records of each run.
     pub fn step(mut self, records_max: u64) -> SearchProgress {
         for _ in 0..records_max {
-            let (next, until) = (self.next, self.until);
-            let [first, second] = self.sides.each_mut().map(|run| record(run, next, until));
-            match (&first, &second) {
-                (None, None) => return SearchProgress::Identical,
-                (Some(a), Some(b)) if same(a, b) => self.next = EventId(next.0 + 1),
+            let sides = [0, 1].map(|side| record(&mut self.sides[side], self.next[side], self.until));
+            let is_skipped =
+                [0, 1].map(|side| sides[side].as_ref().is_some_and(|own| !self.counts(side, own)));
+            let is_passed = match &sides {
+                [None, None] => return SearchProgress::Identical,
+                _ if is_skipped.contains(&true) => is_skipped,
+                [Some(a), Some(b)] if self.are_alike(a, b) => [true; 2],
                 _ => {
-                    let sides = [first, second];
-                    return SearchProgress::Differs(Box::new(Difference { sides }));
+                    let has_action = |side: &Record| matches!(side.what, EventKind::Acted(_));
+                    let is_fork = self.have_same_start && sides.iter().flatten().any(has_action);
+                    return SearchProgress::Differs(Box::new(Difference {
+                        sides,
+                        follows_same_records: self.counts_every_record || is_fork,
+                    }));
                 }
+            };
+            for (next, is_passed) in self.next.iter_mut().zip(is_passed) {
+                next.0 += u64::from(is_passed);
             }
         }
         SearchProgress::NotYet(Box::new(self))
+    }
+
+    fn counts(&self, side: usize, record: &Record) -> bool {
+        let is_news = match &record.what {
+            // These are the settings that tell the runs apart.
+            EventKind::Acted(Action::Configure { .. } | Action::Figure2Only) => self.have_same_start,
+            EventKind::Node(Event::RoleChanged { from, to, .. }) => {
+                *from == Role::Leader || matches!(to, Role::Candidate | Role::Leader)
+            }
+            EventKind::Answered { submission, .. } => !self.sides[side].cluster().is_routine(*submission),
+            // The wait for the first leader is no outage.
+            EventKind::WritesStalled { since } => {
+                (self.sides[side].writes().outages().iter()).any(|outage| outage.from == *since)
+            }
+            EventKind::Acted(_) | EventKind::Broken(_) | EventKind::ReadAnswered { .. } => true,
+            _ => false,
+        };
+        is_news || self.counts_every_record
+    }
+
+    /// The same news may come a little earlier or later, and at another index.
+    fn are_alike(&self, a: &Record, b: &Record) -> bool {
+        use EventKind::{Acted, Answered, Node, ReadAnswered, WritesStalled};
+        if self.counts_every_record {
+            return same(a, b);
+        }
+        let is_alike = match (&a.what, &b.what) {
+            (
+                Node(Event::RoleChanged { to, term, .. }),
+                Node(Event::RoleChanged {
+                    to: role,
+                    term: other,
+                    ..
+                }),
+            ) => to == role && term == other,
+            (Answered { answer, .. }, Answered { answer: other, .. })
+            | (ReadAnswered { answer, .. }, ReadAnswered { answer: other, .. }) => answer == other,
+            (WritesStalled { .. }, WritesStalled { .. }) => true,
+            (Acted(_), _) => a.what == b.what && a.at == b.at,
+            _ => a.what == b.what,
+        };
+        is_alike && a.node == b.node
     }
 }
 
@@ -115,7 +183,7 @@ fn same(a: &Record, b: &Record) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_sim::{Action, EventKind, NodeId, Settings};
+    use raft_sim::{NodeId, Settings};
 
     const STOP: Action = Action::Stop { node: NodeId(2) };
 
@@ -136,14 +204,27 @@ mod tests {
     }
 
     #[test]
-    fn runs_that_differ_only_in_their_variant_have_a_difference() {
-        let [first, second] = crate::conditions::variant::Variant::ALL.map(|variant| {
-            let mut run = variant.start(Settings::plain().for_figure_2(), 7, None).unwrap();
-            run.advance_to(Instant(1_000_000));
+    fn first_difference_of_another_setting_is_news_after_the_fault() {
+        let [first, second] = [true, false].map(|check_quorum| {
+            let mut run = Run::new(
+                Settings {
+                    check_quorum,
+                    ..Settings::plain()
+                },
+                7,
+            )
+            .unwrap();
+            run.advance_to(Instant(2_000_000));
+            let groups = vec![Vec::from_iter(run.cluster().leader())];
+            run.act(Action::Partition { groups }).unwrap();
+            run.advance_to(Instant(4_000_000));
             run
         });
         assert!(divergence(&first, &second).is_none());
-        assert!(walk(DifferenceSearch::new(&first, &second), 50).is_some());
+        let difference = walk(DifferenceSearch::new(&first, &second), 50).unwrap();
+        assert!(difference.at() > Instant(2_000_000), "{difference:?}");
+        let (_, record) = difference.first_side().unwrap();
+        assert!(matches!(record.what, EventKind::Node(Event::RoleChanged { .. })));
     }
 
     #[test]
@@ -157,10 +238,9 @@ mod tests {
         for slice in [1, 50, u64::MAX] {
             let difference = walk(DifferenceSearch::new(&new, &old), slice).unwrap();
             let [first, second] = &difference.sides;
-            let (first, second) = (first.as_ref().unwrap(), second.as_ref().unwrap());
+            let first = first.as_ref().unwrap();
             assert_eq!((first.at, &first.what), (at.at, &EventKind::Acted(STOP)));
-            assert!(second.at > at.at && !matches!(second.what, EventKind::Acted(_)));
-            assert_eq!(first.id, second.id, "the same past");
+            assert_eq!(*second, None, "the old run has no more news");
             assert_eq!(difference.at(), at.at);
             assert_eq!(difference.first_side().unwrap().0, 0);
         }

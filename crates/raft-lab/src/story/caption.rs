@@ -1,6 +1,7 @@
 //! The caption under the stage: the latest news of the story, or else a state of the cluster, such as a missing
 //! majority or a follower that falls behind.
 
+mod disks;
 pub(super) mod idle;
 mod partial;
 mod steady;
@@ -95,7 +96,10 @@ impl Caption {
             return match news.filter(is_told) {
                 Some(line) if line.content.fact != Some(Fact::Gesture) => Self::of_line(line),
                 Some(line) => Self {
-                    why: state.says,
+                    why: match is_halved(cluster) {
+                        true => format!("{} {}", state.says, texts::WHY_ODD),
+                        false => state.says,
+                    },
                     about: About::default(),
                     ..Self::of_line(line)
                 },
@@ -107,7 +111,11 @@ impl Caption {
         }
         let is_in_progress = news.is_some_and(|line| line.content.state == State::InProgress);
         let quiet = news.map(|line| feed.unrest().until.since(line.at));
-        if !is_in_progress && let Some(caption) = steady::caption(cluster, feed.writes_since_news(), quiet) {
+        let writes = feed.writes_since_news();
+        if !is_in_progress
+            && let Some(caption) = disks::caption(cluster, news, writes, feed.unrest().until)
+                .or_else(|| steady::caption(cluster, writes, quiet))
+        {
             return caption;
         }
         if let Some(caption) = idle::caption(cluster, feed.unrest(), quiet) {
@@ -257,9 +265,23 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
     };
     Some(Caption {
         says,
-        why: i18n::NO_MAJORITY_WHY.to_owned(),
+        why: match is_halved(cluster) {
+            true => format!("{} {}", i18n::NO_MAJORITY_WHY, texts::WHY_ODD),
+            false => i18n::NO_MAJORITY_WHY.to_owned(),
+        },
         ..Caption::default()
     })
+}
+
+/// Returns `true` if all voters run, and a split has left half of them on each side.
+fn is_halved(cluster: &Cluster) -> bool {
+    let reach = Reach::of(cluster);
+    let voters = cluster.configuration().all_voters();
+    let sides = groups(voters.iter().copied(), |a, b| {
+        !reach.hears(a, b) && !reach.hears(b, a)
+    });
+    matches!(&sides[..], [one, other] if one.len() == other.len())
+        && voters.iter().all(|node| runs(cluster, *node))
 }
 
 /// Returns `true` if a node runs, or if it is a real node whose state is not known.

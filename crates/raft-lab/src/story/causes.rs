@@ -17,8 +17,8 @@ const EVENTS_MAX: usize = 600;
 const SEARCHED_RECORDS_MAX: usize = 6_000;
 /// `siblings` ignores causes that are more than this number of records before the event.
 const SIBLING_DISTANCE_MAX: u64 = 400;
-/// A fault can begin this long before the last confirmation, which was then already on its way to the client.
-const ANSWER_TRANSIT_MAX: Micros = Micros::from_millis(50);
+/// A fault can begin this long before an outage: an answer was still on its way, and the client paused after it.
+const OUTAGE_DELAY_MAX: Micros = Micros::from_millis(90);
 
 /// Collecting into a set would add a sort to the page's program.
 fn set_of(events: &[EventId]) -> BTreeSet<EventId> {
@@ -55,7 +55,7 @@ pub fn outage(journal: &Journal, resumed: &Record, since: Instant) -> BTreeSet<E
     let before = journal.iter().rev().skip_while(|record| record.id >= resumed.id);
     let mut found = set_of(&[resumed.id]);
     let (mut has_commit, mut leader, mut has_timeout) = (false, None, false);
-    for record in before.take_while(|record| record.at.plus(ANSWER_TRANSIT_MAX) >= since) {
+    for record in before.take_while(|record| record.at.plus(OUTAGE_DELAY_MAX) >= since) {
         let is_step = match &record.what {
             EventKind::Acted(action) => {
                 action.request().is_none() && !matches!(action, Action::Configure { .. })

@@ -121,6 +121,8 @@ pub enum Fact {
     SecondWrite,
     /// The client begins its routine writes.
     WritesBegin,
+    /// The client has waited long for a write, only because of new conditions.
+    Slowed,
     Repaired(Repair),
     /// Followers get, or have got, the entries that they missed.
     CaughtUp,

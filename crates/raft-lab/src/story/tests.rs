@@ -1,8 +1,10 @@
 //! Tests of what the captions and rows tell about a fault, from its cost to the recovery.
 
 mod deviations;
+mod disks;
 pub(super) mod figure_2;
 pub(crate) mod judge;
+mod outages;
 
 use super::caption::Caption;
 use super::feed::Feed;

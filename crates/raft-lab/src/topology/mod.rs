@@ -1,5 +1,6 @@
 //! How the nodes of a cluster relate to each other.
 
+pub mod disks;
 pub mod islands;
 pub mod links;
 pub mod membership;

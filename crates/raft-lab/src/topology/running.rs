@@ -1,5 +1,6 @@
 //! Which nodes take part in the protocol.
 
+use crate::topology::disks::disk_repair;
 use raft_sim::{Action, Cluster, NodeId, Observed, Running};
 
 /// Returns `true` if a node handles messages: it is not stopped, paused, suspended or halted.
@@ -38,9 +39,10 @@ impl Voters {
     }
 }
 
-/// Returns the actions that bring every member back, and heal all links.
+/// Returns the actions that repair all disks, bring every member back, and heal all links.
 pub(crate) fn repairs(cluster: &Cluster) -> Vec<Action> {
-    let mut actions = revivals(cluster);
+    let mut actions = Vec::from_iter(cluster.node_ids().flat_map(|node| disk_repair(cluster, node)));
+    actions.extend(revivals(cluster));
     // The caption tells the last action, and the heal is the greater change.
     if cluster.links().any(|link| link.cut) {
         actions.push(Action::MendAll);

@@ -242,12 +242,12 @@ pub enum EventKind {
         /// The outcome that the Raft core reported.
         outcome: Outcome,
     },
-    /// A routine write timed out or found no leader: an [`Outage`](crate::traffic::Outage) has begun.
+    /// The client has waited too long for a confirmation: an [`Outage`](crate::traffic::Outage) has begun.
     WritesStalled {
-        /// Time of the last confirmation, or of the start of the writing.
+        /// When it began to wait.
         since: Instant,
     },
-    /// A routine write was confirmed, which ends an outage.
+    /// A write was confirmed, which ends an outage.
     WritesResumed {
         /// The same time as in the outage's [`EventKind::WritesStalled`].
         since: Instant,

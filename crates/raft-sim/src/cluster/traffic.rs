@@ -1,16 +1,18 @@
 //! The client's routine writes, which it sends one at a time.
 
+mod outages;
 mod retries;
 mod search;
 mod split;
 
-use super::journal::{AskReason, Causes, EventKind};
+use super::journal::{AskReason, Causes};
 use super::{Cluster, QueueKey, ScheduledEvent};
 use crate::id::{EventId, SubmissionId};
 use crate::kv::{ClientRequest, Command};
 use crate::settings::Settings;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::traffic::KEY;
+use outages::Outages;
 use raft::{Instant, LogId, Micros, NodeId, Term, Ticket};
 use search::LeaderSearch;
 use split::Split;
@@ -33,14 +35,11 @@ pub(super) struct Traffic {
     typed: SortedSet<i64>,
     /// Node that confirmed the latest write, and the term of its entry.
     served_by: Option<(NodeId, Term)>,
-    /// Time of the latest confirmation, or of the start of the writing.
-    served_at: Instant,
     /// How long the latest write took; zero if it had to wait for a new leader.
     latency: Micros,
     /// `false` after `StartWriting`, whose recordings depend on an outage counting as latency.
     ignores_outages: bool,
-    /// The `WritesStalled` event of the current outage.
-    stalled: Option<EventId>,
+    outages: Outages,
     split: Split,
 }
 
@@ -136,21 +135,14 @@ impl Cluster {
         self.resume_writing(event);
     }
 
-    /// Sends a write after a time without any, which is no outage.
     fn resume_writing(&mut self, cause: EventId) {
         self.traffic.split.end_rest();
-        self.restart_outage_clock();
         self.send_routine_write(cause);
-    }
-
-    const fn restart_outage_clock(&mut self) {
-        if self.traffic.stalled.is_none() {
-            self.traffic.served_at = self.now;
-        }
     }
 
     pub(super) fn stop_writing(&mut self) {
         self.traffic.pause = None;
+        self.abandon_wait_if_idle();
         if let Some(key) = self.traffic.timer.take() {
             self.queue.remove(key);
         }
@@ -176,6 +168,7 @@ impl Cluster {
         why: AskReason,
         cause: EventId,
     ) {
+        self.begin_wait(cause);
         self.traffic.pending = Some(PendingWrite {
             submission,
             since: self.now,
@@ -195,24 +188,19 @@ impl Cluster {
         served_by: Option<(NodeId, Term)>,
         event: EventId,
     ) {
+        let write = self.traffic.pending.take_if(|write| write.submission == settled);
+        if let Some((leader, _)) = served_by {
+            self.end_wait(settled, leader, event);
+        }
+        self.abandon_wait_if_idle();
+        let Some(write) = write else { return };
         let traffic = &mut self.traffic;
-        let Some(write) = traffic.pending.take_if(|write| write.submission == settled) else {
-            return;
-        };
         if served_by.is_some() {
             let is_same_leader = std::mem::replace(&mut traffic.served_by, served_by) == served_by;
             if !is_same_leader {
                 traffic.latency = Micros::ZERO;
             } else if !write.is_disturbed {
                 traffic.latency = self.now.since(write.since);
-            }
-            let since = std::mem::replace(&mut traffic.served_at, self.now);
-            if let Some(stalled) = traffic.stalled.take() {
-                self.record(
-                    None,
-                    EventKind::WritesResumed { since },
-                    Causes::from_iter([stalled, event]),
-                );
             }
         }
         if self.is_routine(settled) {
@@ -221,13 +209,6 @@ impl Cluster {
         if let Some(pause) = self.traffic.pause {
             self.traffic.timer =
                 Some(self.schedule(self.now.plus(pause), ScheduledEvent::RoutineWrite(event)));
-        }
-    }
-
-    fn stall_writes(&mut self, causes: Causes) {
-        if self.traffic.stalled.is_none() {
-            let since = self.traffic.served_at;
-            self.traffic.stalled = Some(self.record(None, EventKind::WritesStalled { since }, causes));
         }
     }
 }

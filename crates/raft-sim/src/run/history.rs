@@ -363,7 +363,8 @@ impl Run {
         let since = std::mem::replace(&mut self.first_unseen_event, self.present.journal().end());
         Arc::make_mut(&mut self.timeline).update_from(&self.present, place, since);
         if self.present.has_routine_writes() {
-            Arc::make_mut(&mut self.writes).update_from(&self.present, since);
+            let elected_at = self.timeline.reigns.first().map(|reign| reign.from);
+            Arc::make_mut(&mut self.writes).update_from(&self.present, since, elected_at);
         }
         self.events_before_action
             .resize(self.events_before_action.len().max(self.next), place.events);

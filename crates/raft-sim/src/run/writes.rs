@@ -1,7 +1,8 @@
 //! History of a run's routine writes, for its timeline.
 
+use crate::action::Action;
 use crate::cluster::Cluster;
-use crate::cluster::journal::EventKind;
+use crate::cluster::journal::{EventKind, Record};
 use crate::id::EventId;
 use raft::{Instant, Term};
 
@@ -25,12 +26,14 @@ struct Confirmation {
     term: Term,
 }
 
-/// A time in which a routine write was not served: it timed out or found no leader. A redirect is no outage.
+/// A time in which the client that keeps writing waited, and no write was confirmed. It lasts at least
+/// [`OUTAGE_MIN`](crate::traffic::OUTAGE_MIN), and either twice as long as one of the two waits before it, or
+/// another node ends it. The wait for the first leader is no outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
-    /// The last confirmation before the outage, or the time at which the client began to write.
+    /// When the first write that waits was sent, or the previous confirmation if that is later.
     pub from: Instant,
-    /// The next confirmation. `None` if the outage lasts to the end of the run.
+    /// The next confirmation, or the end of the writing. `None` if the outage lasts to the end of the run.
     pub to: Option<Instant>,
     stalled: EventId,
     resumed: Option<EventId>,
@@ -55,8 +58,8 @@ impl Writes {
         &self.outages
     }
 
-    /// Adds the events from `first` on.
-    pub(super) fn update_from(&mut self, cluster: &Cluster, first: EventId) {
+    /// Adds the events from `first` on. `elected_at` is the time of the run's first leader.
+    pub(super) fn update_from(&mut self, cluster: &Cluster, first: EventId, elected_at: Option<Instant>) {
         for record in cluster.journal().since(first) {
             match record.what {
                 EventKind::Answered {
@@ -68,7 +71,7 @@ impl Writes {
                         term: entry.term,
                     });
                 }
-                EventKind::WritesStalled { since } => {
+                EventKind::WritesStalled { since } if elected_at.is_some_and(|at| at <= since) => {
                     if self.outages.len() == OUTAGES_MAX {
                         self.outages.remove(0);
                     }
@@ -79,13 +82,21 @@ impl Writes {
                         resumed: None,
                     });
                 }
-                EventKind::WritesResumed { .. } => {
-                    if let Some(outage) = self.outages.last_mut() {
-                        (outage.to, outage.resumed) = (Some(record.at), Some(record.id));
-                    }
+                EventKind::WritesResumed { .. } => self.end_outage(record),
+                EventKind::Acted(Action::StopWriting) | EventKind::Unknown { .. }
+                    if !cluster.has_outage() =>
+                {
+                    self.end_outage(record);
                 }
                 _ => {}
             }
+        }
+    }
+
+    fn end_outage(&mut self, record: &Record) {
+        if let Some(outage) = self.outages.last_mut().filter(|outage| outage.to.is_none()) {
+            outage.to = Some(record.at);
+            outage.resumed = Some(record.id);
         }
     }
 

@@ -217,7 +217,15 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             let says = tr!(language, "jumps ahead by {by}", "springt um {by} vor");
             (clock(node), says)
         }
-        Action::SetDisk { node, .. } => (disk(node), say("gets new settings", "bekommt neue Einstellungen")),
+        Action::SetDisk { node, dials } => {
+            let flush = language.number(&dials.flush);
+            let says = tr!(
+                language,
+                "takes {flush} for each write",
+                "braucht {flush} je Schreibvorgang"
+            );
+            (disk(node), says)
+        }
         Action::StallDisk { node } => (disk(node), say("stalls", "hängt")),
         Action::UnstallDisk { node } => (disk(node), say("works again", "arbeitet wieder")),
         Action::FailDisk { node } => (disk(node), say("fails", "fällt aus")),

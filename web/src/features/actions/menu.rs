@@ -21,6 +21,9 @@ const EXERCISE_COMMANDS: [Command; 1] = [Command::TakeSnapshot];
 /// Commands of the inspector that challenges ask for. The inspector would replace their hints.
 const CHALLENGE_COMMANDS: [Command; 2] = [Command::TakeSnapshot, Command::Compact];
 
+/// Commands that the menu leaves out where they are forbidden.
+const LAB_COMMANDS: [Command; 3] = [Command::SlowDisk, Command::RepairDisk, Command::Remove];
+
 /// The CSS selector of a node on the stage.
 pub(super) fn selector(node: NodeId) -> String {
     format!("[data-node=\"{}\"]", letter(node))
@@ -38,9 +41,14 @@ pub(super) fn view(
     let is_move = |command: &Command| page.lab.modes().challenge().is_some() && command.available(&facts);
     let commands = Command::FOR_NODE
         .into_iter()
-        .filter(|command| *command != Command::Remove || command.refusal(&facts).is_none())
+        .filter(|command| !LAB_COMMANDS.contains(command) || command.refusal(&facts).is_none())
         .chain(EXERCISE_COMMANDS.into_iter().filter(|_| in_tour))
         .chain(CHALLENGE_COMMANDS.into_iter().filter(is_move));
+    // Whoever has lost a majority looks for this, and a press then says why it cannot help.
+    let is_removal_blocked = facts.member.lacks_majority
+        && facts.member.voter()
+        && !Command::Remove.possible(&facts)
+        && Command::Remove.refusal(&facts).is_none();
     let run = send.reform(move |command| Msg::Run(node, command));
     html! {
         <Card key={format!("node {}", node.0)} label={texts::node_actions(node_name(node))} of={selector(node)}
@@ -49,6 +57,11 @@ pub(super) fn view(
             { for commands.filter(|command| command.possible(&facts)).map(|command| html! {
                 <CommandButton key={command.name()} {command} {facts} onclick={run.clone()} />
             }) }
+            if is_removal_blocked {
+                <button type="button" class="button" data-command={Command::Remove.name()} aria-disabled="true"
+                        title={Command::Remove.disabled_reason(&facts)}
+                        onclick={send.reform(move |_| Msg::Run(node, Command::Remove))}>{ Command::Remove.label().now() }</button>
+            }
             if is_removed(page.lab.cluster(), node) && Command::ShutDown.available(&facts) {
                 <button type="button" class="button" data-command="take-off"
                         onclick={send.reform(move |_| Msg::Run(node, Command::ShutDown))}>{ TAKE_OFF_STAGE.now() }</button>

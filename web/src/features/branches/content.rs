@@ -5,10 +5,10 @@ use crate::i18n;
 use raft_lab::Lab;
 use raft_lab::conditions::texts::variant as variant_name;
 use raft_lab::conditions::variant::Variant;
-use raft_lab::format::seconds;
+use raft_lab::format::{hundredths, seconds};
 use raft_lab::history::branches::start_alike;
 use raft_lab::history::branches::{Branch, BranchId, divergence_so_far};
-use raft_sim::Run;
+use raft_sim::{Micros, Observed, Run};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BranchRow {
@@ -84,11 +84,44 @@ pub fn differs(run: &Run, other: &Run) -> String {
     format!("{text}, {}", variant_name(variant))
 }
 
+/// Describes the outages that a run has had so far. `None` if its client has not been writing.
+pub fn cost(run: &Run) -> Option<String> {
+    let now = run.cluster().now();
+    let outages = run
+        .writes()
+        .outages()
+        .iter()
+        .take_while(|outage| outage.from <= now);
+    let lengths = outages.map(|outage| Some(outage.to.filter(|to| *to <= now)?.since(outage.from).0));
+    run.cluster().has_routine_writes().then(|| match lengths.sum() {
+        None => texts::WRITES_WAIT.into(),
+        Some(0) => texts::NO_OUTAGE.into(),
+        Some(total) => texts::no_writes(&hundredths(Micros(total))),
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use raft_lab::playback::clock::Speed;
     use raft_sim::{Action, Instant, NodeId, Settings};
+
+    #[test]
+    fn cost_of_a_run_is_that_of_its_outages_so_far() {
+        let mut run = Run::new(Settings::plain().for_traffic(), 7).unwrap();
+        run.advance_to(Instant(1_000_000));
+        assert_eq!(cost(&run), None);
+        run.act(raft_lab::conditions::START_WRITING).unwrap();
+        run.advance_to(Instant(2_000_000));
+        let node = run.cluster().leader().unwrap();
+        run.act(Action::Stop { node }).unwrap();
+        run.advance_to(Instant(4_000_000));
+        let outage = run.writes().outages()[0];
+        let length = hundredths(outage.to.unwrap().since(outage.from));
+        assert_eq!(cost(&run).unwrap(), format!("no writes for {length}"));
+        run.seek(Instant(1_500_000));
+        assert_eq!(cost(&run).unwrap(), "no outage");
+    }
 
     #[test]
     fn branch_row_shows_start_end_and_first_difference() {

@@ -1,7 +1,7 @@
 //! Switching between branches, and comparing two of them side by side.
 
 use crate::browser::{max_stage_height, set_timeout};
-use crate::features::branches::content::rows;
+use crate::features::branches::content::{cost, rows};
 use crate::features::branches::lanes::LanesView;
 use crate::features::branches::lanes_view::Lanes;
 use crate::features::branches::texts;
@@ -173,9 +173,11 @@ impl Comparison {
             return html! {};
         };
         let other = compare.other;
-        let (id, name, status) = match side {
-            Side::Current => (page.lab.branches().current(), "current", texts::ACTIVE),
-            Side::Other => (other, "other", texts::VIEW_ONLY),
+        let history = page.lab.history();
+        let [own_title, other_title] = history.compared_names().unwrap_or_default();
+        let (title, run, name, status) = match side {
+            Side::Current => (own_title, Some(page.lab.run()), "current", texts::ACTIVE),
+            Side::Other => (other_title, history.other_run(), "other", texts::VIEW_ONLY),
         };
         let shown = compare.side == side;
         html! {
@@ -183,7 +185,7 @@ impl Comparison {
                 <button type="button" class="button quiet-button" data-command="show-side" data-value={name}
                         aria-pressed={if shown { "true" } else { "false" }}
                         onclick={self.send.reform(move |_| Msg::Show(side))}>
-                    <b>{ page.lab.branches().name(id) }</b>
+                    <b>{ title }{ for run.and_then(cost).map(|cost| format!(" \u{b7} {cost}")) }</b>
                     <small>{ status }{ if shown { format!(" \u{b7} {}", texts::SHOWN_IN_PANELS) } else { String::new() } }</small>
                 </button>
                 if side == Side::Other {
@@ -251,7 +253,7 @@ pub fn difference_view(page: &Page) -> Html {
             |record| format!("{}: {}", seconds(record.at), i18n::describe(record).title()),
         )
     };
-    let names = [page.lab.branches().current(), compare.other].map(|id| page.lab.branches().name(id));
+    let names = page.lab.history().compared_names().unwrap_or_default();
     html! {
         <div class="difference" data-first-difference={if compare.first.found().is_some() { "found" } else { "" }}>
             { match &compare.first {
@@ -282,6 +284,6 @@ pub fn elsewhere(page: &Page) -> Html {
     if page.lab.history().side() == Side::Current {
         return html! {};
     }
-    let name = page.lab.branches().name(page.lab.branches().current());
+    let [name, _] = page.lab.history().compared_names().unwrap_or_default();
     html! { <p class="elsewhere" data-elsewhere="">{ texts::view_only_notice(&name) }</p> }
 }

@@ -65,12 +65,18 @@ pub const SEARCHING_FOR_DIFFERENCE: Text = Text::new(
 );
 pub fn identical_until(at: &str) -> String {
     say!(
-        "Both are the same up to {at}. Then:",
-        "Beide sind gleich bis {at}. Dann:"
+        "Both have the same story up to {at}. Then:",
+        "Beide verlaufen gleich bis {at}. Dann:"
     )
 }
 
-pub const NOTHING_MORE: Text = Text::new("nothing more happens", "es geschieht nichts mehr");
+pub const NOTHING_MORE: Text = Text::new("no more news", "nichts Neues mehr");
+pub const NO_OUTAGE: Text = Text::new("no outage", "kein Ausfall");
+pub const WRITES_WAIT: Text = Text::new("writes have stopped", "das Schreiben stockt");
+pub fn no_writes(total: &str) -> String {
+    say!("no writes for {total}", "{total} kein Schreibzugriff")
+}
+
 pub const ACTIVE: Text = Text::new("active", "aktiv");
 pub const VIEW_ONLY: Text = Text::new("view only", "nur Ansicht");
 pub const SHOWN_IN_PANELS: Text = Text::new("shown in the side panel", "in der Seitenleiste gezeigt");

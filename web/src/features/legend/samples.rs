@@ -90,6 +90,7 @@ const FOLLOWER: NodeMark = NodeMark {
     fact: Fact::Nothing,
     votes: None,
     membership: Membership::Voter,
+    disk: None,
     breaks: false,
     commit: 0,
     vote: None,

@@ -72,6 +72,12 @@ pub fn view(
     onpreference: &Callback<preferences::Msg>,
 ) -> Html {
     let cluster = page.lab.cluster();
+    let disks = || cluster.node_ids().filter_map(|node| cluster.disk_settings(node));
+    let disk = disks().min_by_key(|disk| disk.flush).unwrap_or_default();
+    let slowest_disk = disks()
+        .map(|disk| disk.flush)
+        .max()
+        .filter(|flush| *flush != disk.flush);
     let button = |command| command_button(page, command, "");
     let more = html! { <>
         <Switch name="narration" label={texts::NARRATE.now()} help={texts::NARRATE_HELP.now()} on={preferences.narration_on}
@@ -89,7 +95,7 @@ pub fn view(
     html! {
         <SettingsPanel settings={current_settings(cluster)} seed={cluster.seed()}
                         link={cluster.links().next().map(|link| link.dials).unwrap_or_default()}
-                        disk={cluster.disk_settings(NodeId(1)).unwrap_or(cluster.settings().disk)} timing={cluster.timing_of(NodeId(1))} preset={Preset::of(cluster)}
+                        {disk} {slowest_disk} timing={cluster.timing_of(NodeId(1))} preset={Preset::of(cluster)}
                         facts={page.facts} oncommand={page.on(Request::Command)}
                         send={send.clone()}
                         theme={preferences.theme} single_keys={preferences.single_keys}

@@ -27,6 +27,10 @@ pub const MORE_CONDITIONS: Text = Text::new("Links, disks and timers", "Verbindu
 pub const MORE_RULES: Text = Text::new("Client, seed and snapshots", "Client, Seed und Snapshots");
 pub const ALL_LINKS: Text = Text::new("All links", "Alle Verbindungen");
 pub const ALL_DISKS: Text = Text::new("All disks", "Alle Platten");
+pub const DISKS_DIFFER: Text = Text::new(
+    "The disks differ. A new value applies to all.",
+    "Die Platten sind verschieden. Ein neuer Wert gilt für alle.",
+);
 pub const TIMERS: Text = Text::new("Timers", "Timer");
 pub const RULES: Text = Text::new("Rules", "Regeln");
 pub const RULES_NOTE: Text = Text::new(

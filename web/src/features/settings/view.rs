@@ -36,7 +36,9 @@ pub struct SettingsProps {
     pub settings: Settings,
     pub seed: u64,
     pub link: LinkSettings,
+    /// The quickest disk, and the write time of the slowest if that differs.
     pub disk: DiskSettings,
+    pub slowest_disk: Option<Micros>,
     pub timing: Timing,
     /// The preset that matches the current conditions, if there is one.
     pub preset: Option<Preset>,
@@ -149,7 +151,9 @@ fn more_conditions(props: &SettingsProps) -> Html {
             <h3>{ words::ALL_LINKS.now() }</h3>
             <LinkSettingsForm scope="all" settings={props.link} onchange={props.send.reform(Msg::Links)} />
             <h3>{ words::ALL_DISKS.now() }</h3>
-            <DiskSettingsForm names={["flush", "flush-jitter"]} settings={props.disk} onchange={props.send.reform(Msg::Disks)} />
+            if props.slowest_disk.is_some() { <p class="quiet" data-disks-differ="">{ words::DISKS_DIFFER.now() }</p> }
+            <DiskSettingsForm names={["flush", "flush-jitter"]} settings={props.disk} slowest={props.slowest_disk}
+                              onchange={props.send.reform(Msg::Disks)} />
             <div class="actions">
                 <button type="button" class="button" data-command="stall-disks"
                         onclick={props.send.reform(move |_: MouseEvent| Msg::StallDisks(!stalled))}>

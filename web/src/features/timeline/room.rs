@@ -5,11 +5,14 @@ use crate::features::timeline::texts;
 use crate::features::timeline::writes::Gap;
 use crate::i18n;
 use raft_lab::format::hundredths;
+use raft_sim::Micros;
 
 /// Approximate width of a character in the timeline's small text, in pixels.
 const CHAR_WIDTH: f64 = 6.3;
 /// Space between two texts, or between a text and the end of its bar, in pixels.
 const GAP: f64 = 6.0;
+/// A label lists the durations of this many outages, and adds up those of more.
+const TERMS_OF_SUM_MAX: usize = 3;
 /// Space between the start of a bar and its text, in pixels. It is needed because the bar has a round end.
 pub const LABEL_INDENT: f64 = 7.0;
 
@@ -24,6 +27,7 @@ pub struct FittedLabels {
     /// For each mark of an action, true if its label fits.
     pub ticks: Vec<bool>,
     /// The labels of outages, each with its middle in pixels: `no writes for 0.31 s`, or only the duration.
+    /// Outages that are too close for a label each share one.
     pub gaps: Vec<(f64, String)>,
 }
 
@@ -52,11 +56,9 @@ impl FittedLabels {
                 |name: &String| band.term > 0 && text_width(name) + GAP <= (band.to - band.from) * width;
             names.into_iter().find(fits).unwrap_or_default()
         });
-        // The latest outage has the first claim.
         let mut line = LabelLine::default();
-        let gaps = view.writes.gaps.iter().rev();
         Self {
-            gaps: gaps.filter_map(|gap| gap_label(gap, width, &mut line)).collect(),
+            gaps: gap_labels(&view.writes.gaps, width, &mut line),
             bands: bands.collect(),
             bars: view.bars.iter().map(|bar| name(bar, width)).collect(),
             ticks: marks(&view.ticks, width, &mut line),
@@ -64,17 +66,62 @@ impl FittedLabels {
     }
 }
 
-fn gap_label(gap: &Gap, width: f64, line: &mut LabelLine) -> Option<(f64, String)> {
-    let duration = hundredths(gap.duration);
-    [texts::no_writes(&duration), duration]
+/// Neighbouring outages with their label.
+struct GapLabel<'a> {
+    gaps: &'a [Gap],
+    middle: f64,
+    text: String,
+}
+
+impl<'a> GapLabel<'a> {
+    fn new(gaps: &'a [Gap], text: String, width: f64) -> Self {
+        let half = text_width(&text) / 2.0;
+        let middle = f64::midpoint(gaps[0].from, gaps[gaps.len() - 1].to) * width;
+        let middle = middle.max(half).min(width - half);
+        Self { gaps, middle, text }
+    }
+
+    fn short(gaps: &'a [Gap], width: f64) -> Self {
+        let durations = gaps.iter().map(|gap| gap.duration);
+        let text = match gaps.len() {
+            ..=TERMS_OF_SUM_MAX => Vec::from_iter(durations.map(hundredths)).join(" + "),
+            count => texts::outages(count, &hundredths(Micros(durations.map(|span| span.0).sum()))),
+        };
+        Self::new(gaps, text, width)
+    }
+
+    fn overlaps(&self, other: &Self) -> bool {
+        (self.middle - other.middle).abs()
+            < f64::midpoint(text_width(&self.text), text_width(&other.text)) + GAP
+    }
+}
+
+fn gap_labels(gaps: &[Gap], width: f64, line: &mut LabelLine) -> Vec<(f64, String)> {
+    let mut labels: Vec<GapLabel> = Vec::new();
+    for last in 0..gaps.len() {
+        let mut label = GapLabel::short(&gaps[last..=last], width);
+        while let Some(earlier) = labels.pop_if(|earlier| earlier.overlaps(&label)) {
+            let first = last + 1 - label.gaps.len() - earlier.gaps.len();
+            label = GapLabel::short(&gaps[first..=last], width);
+        }
+        labels.push(label);
+    }
+    // The latest outage has the first claim to the whole words.
+    for at in (0..labels.len()).rev() {
+        let label = &labels[at];
+        let long = GapLabel::new(label.gaps, texts::no_writes(&label.text), width);
+        let mut others = labels[..at].iter().chain(&labels[at + 1..]);
+        let fits = text_width(&long.text) <= width && !others.any(|other| other.overlaps(&long));
+        if fits && label.gaps.len() <= TERMS_OF_SUM_MAX {
+            labels[at] = long;
+        }
+    }
+    labels.retain(|label| text_width(&label.text) <= width && line.reserve(label.middle, &label.text));
+    labels
         .into_iter()
-        .find_map(|text| {
-            let half = text_width(&text) / 2.0;
-            let middle = (f64::midpoint(gap.from, gap.to) * width)
-                .max(half)
-                .min(width - half);
-            (2.0 * half <= width && line.reserve(middle, &text)).then_some((middle, text))
-        })
+        .rev()
+        .map(|label| (label.middle, label.text))
+        .collect()
 }
 
 /// For each mark of an action, returns true if there is room for its label. Labels of network splits are
@@ -182,20 +229,26 @@ mod tests {
     }
 
     #[test]
-    fn latest_outage_keeps_its_whole_label_inside_a_narrow_timeline() {
-        let mut view = TimelineView::default();
-        let duration = raft_sim::Micros(319_000);
-        view.writes.gaps = [0.2, 0.7, 0.98]
-            .map(|from| Gap {
-                from,
+    fn every_outage_has_its_duration_in_a_label() {
+        let labels = |starts: &[f64], width: f64| {
+            let mut view = TimelineView::default();
+            let gap = |from: &f64| Gap {
+                from: *from,
                 to: from + 0.02,
-                duration,
-            })
-            .into();
-        let gaps = FittedLabels::of(&view, 230.0).gaps;
-        let labels: Vec<_> = gaps.iter().map(|(_, text)| text.as_str()).collect();
-        assert_eq!(labels, ["no writes for 0.31 s", "0.31 s"]);
-        assert!(gaps[0].0 + text_width(labels[0]) / 2.0 <= 230.0);
+                duration: Micros(319_000),
+            };
+            view.writes.gaps = starts.iter().map(gap).collect();
+            let gaps = FittedLabels::of(&view, width).gaps;
+            assert!(gaps[0].0 + text_width(&gaps[0].1) / 2.0 <= width);
+            Vec::from_iter(gaps.into_iter().map(|(_, text)| text))
+        };
+        assert_eq!(labels(&[0.2, 0.98], 230.0), ["no writes for 0.31 s", "0.31 s"]);
+        assert_eq!(labels(&[0.2, 0.7, 0.98], 230.0), ["0.31 s"; 3]);
+        assert_eq!(labels(&[0.5, 0.53], 900.0), ["no writes for 0.31 s + 0.31 s"]);
+        assert_eq!(
+            labels(&[0.5, 0.53, 0.56, 0.59], 900.0),
+            ["4 outages, 1.27 s in all"]
+        );
     }
 
     #[test]

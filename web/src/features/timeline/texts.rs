@@ -18,6 +18,13 @@ pub fn no_writes(duration: &str) -> String {
     say!("no writes for {duration}", "{duration} kein Schreibzugriff")
 }
 
+pub fn outages(count: usize, total: &str) -> String {
+    say!(
+        "{count} outages, {total} in all",
+        "{count} Ausfälle, zusammen {total}"
+    )
+}
+
 pub fn speed((simulated, real): (u32, u32)) -> String {
     let (slower, faster) = (real / simulated, simulated / real);
     if simulated == real {

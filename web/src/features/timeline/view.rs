@@ -9,6 +9,7 @@ use crate::features::timeline::writes::{Gap, WritesView};
 use crate::i18n;
 use crate::stage::scene::hue;
 use crate::ui::geometry::decimal;
+use raft_lab::Lab;
 use raft_lab::format::seconds;
 use raft_lab::playback::span::Span;
 use raft_lab::playback::time::Zoom;
@@ -113,14 +114,20 @@ impl Playhead {
     }
 
     /// Updates the time for screen readers. Called less often than [`Self::show_time`].
-    pub fn update_aria(&self, now: Instant, end: Instant) {
+    pub fn update_aria(&self, lab: &Lab) {
         let Some(slider) = self.slider.cast::<Element>() else {
             return;
         };
+        let now = lab.now();
+        let end = lab.end();
         let millis = |at: Instant| (at.0 / 1_000).to_string();
         let _ = slider.set_attribute("aria-valuenow", &millis(now));
         let _ = slider.set_attribute("aria-valuemax", &millis(end));
-        let _ = slider.set_attribute("aria-valuetext", &i18n::time_of(&seconds(now), &seconds(end)));
+        // Firefox translates this attribute anew whenever it changes.
+        let _ = match !lab.playing() || slider.matches(":focus") == Ok(true) {
+            true => slider.set_attribute("aria-valuetext", &i18n::time_of(&seconds(now), &seconds(end))),
+            false => slider.remove_attribute("aria-valuetext"),
+        };
     }
 }
 

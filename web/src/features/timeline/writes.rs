@@ -32,11 +32,6 @@ impl WritesView {
         let writes = run.writes();
         let position = |at| shown.position(at).clamp(0.0, 1.0);
         let gap = |outage: &Outage| {
-            // The wait for the first leader is no outage.
-            run.timeline()
-                .reigns
-                .first()
-                .filter(|first| first.from <= outage.from)?;
             let so_far = Micros(end.since(outage.from).0 / GAP_STEP.0 * GAP_STEP.0);
             let to = outage.to.unwrap_or(outage.from.plus(so_far));
             (to > shown.from).then(|| Gap {
@@ -65,7 +60,7 @@ mod tests {
     use raft_sim::{Action, NodeId, Settings};
 
     #[test]
-    fn gap_grows_during_an_outage_and_then_lies_between_two_dots() {
+    fn gap_grows_during_an_outage_and_then_ends_at_a_dot() {
         let view_at = |run: &mut Run, seconds: u64| {
             let end = Instant(seconds * 1_000_000);
             run.advance_to(end);
@@ -81,9 +76,7 @@ mod tests {
         assert_eq!(late.0 - early.0, 1_000_000);
         run.act(Action::Restart { node: NodeId(1) }).unwrap();
         let WritesView { dots, gaps } = view_at(&mut run, 7);
-        assert!(
-            dots.windows(2)
-                .any(|pair| (pair[0].0, pair[1].0) == (gaps[0].from, gaps[0].to))
-        );
+        let next = dots.iter().find(|(at, _)| *at >= gaps[0].from);
+        assert_eq!(next.unwrap().0.to_bits(), gaps[0].to.to_bits());
     }
 }

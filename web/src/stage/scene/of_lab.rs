@@ -10,6 +10,7 @@ use raft_lab::modes::focus::Focus;
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
 use raft_lab::story::caption::{Caption, has_other_quorum};
+use raft_lab::topology::disks::DiskFault;
 use raft_lab::topology::islands::islands;
 use raft_lab::topology::membership::retired;
 use raft_sim::{Cluster, EventKind, Micros, Observed, Record, Run, SubmissionState, Violation};
@@ -129,6 +130,11 @@ impl Scene {
         scene.client_side = cluster.client_side().first().copied();
         for message in &mut scene.messages {
             message.is_of_second_client = is_of_second_client(message.kind, cluster);
+        }
+        for mark in &mut scene.nodes {
+            // A chapter slows a disk only to put events in order.
+            let is_shown = |fault: &DiskFault| *fault == DiskFault::Stalled || !lab.is_in_chapter();
+            mark.disk = DiskFault::of(cluster, mark.id).filter(is_shown);
         }
         scene.retired = retired(run);
         for island in &mut scene.islands {

@@ -5,7 +5,7 @@ use crate::i18n::Text;
 
 /// Synonyms that people use to search for a command, and the words on the buttons of what it opens.
 #[rustfmt::skip]
-pub(super) const SYNONYMS: [(Command, Text); 20] = [
+pub(super) const SYNONYMS: [(Command, Text); 23] = [
     (Command::SavePng, Text::new("picture image screenshot", "bild speichern")),
     (Command::Logs, Text::new(
         "figure 7 exam quiz type paste possible valid who can win which entries are safe how could these arise",
@@ -14,6 +14,9 @@ pub(super) const SYNONYMS: [(Command, Text); 20] = [
     (Command::Play, Text::new("pause hold freeze run", "pause anhalten laufen")),
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
+    (Command::PauseNode, Text::new("gc garbage collection collector vm freeze frozen hang process", "gc pause garbage collection vm einfrieren eingefroren prozess")),
+    (Command::SlowDisk, Text::new("fsync etcd io stalled", "langsam langsame festplatte fsync etcd io hängende")),
+    (Command::SplitNetwork, Text::new("two 2 data centers centres datacenters datacentres regions zones", "zwei 2 rechenzentren rechenzentrum regionen zonen")),
     (Command::Partition, Text::new("cut wall split network", "wand mauer teilung netz")),
     (Command::HealAll, Text::new("mend repair", "reparieren heilen")),
     (Command::Write, Text::new("set client request submit", "setzen client anfrage senden")),
@@ -123,7 +126,7 @@ pub(in crate::command) const IN_THE_TRADE: [(&str, Text); 42] = [
     ("tour/snapshots", Text::new("size trim WAL replay", "Größe kürzen WAL")),
     ("tour/reading", Text::new("query consistent stale local", "Abfrage konsistent veraltet lokal")),
     ("tour/clients", Text::new("deduplicate", "deduplizieren")),
-    ("tour/partial", Text::new("one-way flapping livelock", "einseitig flattern Livelock")),
+    ("tour/partial", Text::new("one-way flapping livelock Cloudflare", "einseitig flattern Livelock Cloudflare")),
     ("gallery/half-is-enough", Text::new("odd even cluster size", "gerade ungerade Anzahl")),
     ("gallery/equal-timeouts", Text::new("randomized", "zufällig")),
     ("gallery/cut-too-much", Text::new("AppendEntries truncate", "AppendEntries kürzen")),

@@ -156,8 +156,20 @@ fn compared_branches_stay_at_the_same_instant() {
     lab.seek_first_difference();
     assert_eq!(lab.now(), Instant(300_000));
     let found = lab.history().compared().unwrap().first.found().unwrap();
-    assert!(found.sides[0].is_some() && found.sides[1].is_some());
+    assert!(found.sides[0].is_some() && found.follows_same_records);
     assert!(lab.stop_comparing() && lab.history().other().is_none());
+}
+
+#[test]
+fn compared_runs_are_named_by_the_setting_in_which_they_differ() {
+    let mut lab = lab();
+    lab.advance_to(Instant(1_000_000));
+    crate::actions::replay::what_if(&mut lab, crate::conditions::rule::Rule::PreVote);
+    lab.toggle_compare();
+    assert_eq!(
+        lab.history().compared_names().unwrap(),
+        ["pre-vote off", "pre-vote on"]
+    );
 }
 
 #[test]

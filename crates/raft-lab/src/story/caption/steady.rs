@@ -6,11 +6,12 @@ use crate::story::about::About;
 use crate::story::deviates;
 use crate::story::entry::{is_bookkeeping, short_content};
 use crate::story::texts::{IS_IGNORED, link_is_cut};
+use crate::topology::disks::DiskFault;
 use crate::topology::reach::Reach;
 use raft_sim::{Cluster, EntryText, EntryView, Index, Micros, NodeId, Observed, Role};
 
 /// The number of routine writes after which the caption turns from a fault to the followers that pay for it.
-const WRITES_UNTIL_LAG: u32 = 2;
+pub(super) const WRITES_UNTIL_LAG: u32 = 2;
 
 /// The time without news after which the caption turns to the leaders of older terms.
 const QUIET_UNTIL_LEADERS: Micros = Micros::from_millis(150);
@@ -142,7 +143,7 @@ pub(super) fn left_behind(cluster: &Cluster, leader: NodeId) -> Vec<NodeId> {
 
 fn is_healthy(cluster: &Cluster) -> bool {
     let members = cluster.configuration();
-    let works = |node| runs(cluster, node) && cluster.node(node).is_some_and(|view| !view.disk_stalled);
+    let works = |node| runs(cluster, node) && DiskFault::of(cluster, node).is_none();
     let mut cuts = cluster.links().filter(|link| link.cut);
     !cuts.any(|link| members.is_member(link.from) && members.is_member(link.to))
         && cluster

@@ -54,6 +54,10 @@ pub(super) fn no_majority_reached(groups: Option<usize>, needed: u32) -> String 
         ),
     }
 }
+pub(super) const WHY_ODD: Text = Text::new(
+    "That is why clusters have an odd size.",
+    "Deshalb haben Cluster eine ungerade Größe.",
+);
 pub(super) fn cannot_commit(older: &[NodeId], write: Option<&str>) -> String {
     let who = names(older);
     match (older, write) {

@@ -12,7 +12,7 @@ use crate::conditions::usual::UsualConditions;
 use crate::conditions::{sets_conditions, starts_writing};
 use crate::story::about::About;
 use crate::story::texts::{TIMERS, YOU};
-use raft_sim::{Action, EventKind, Instant, Micros, NodeId, Record, Settings, Term};
+use raft_sim::{Action, DiskSettings, EventKind, Instant, Micros, NodeId, Record, Settings, Term};
 
 /// Repetitions of an action share its line if they follow within this time after the first one.
 const MERGE_WINDOW: Micros = Micros(2_000_000);
@@ -40,6 +40,8 @@ pub(super) struct UserAction {
     preset: Option<Preset>,
     /// The usual conditions, as long as the actions of this line only return to them.
     returns_to: Option<UsualConditions>,
+    /// The disk with which the run has begun.
+    usual_disk: DiskSettings,
     explains_timers: bool,
     pub(super) skips_pre_vote: bool,
     /// True if its usual explanation is a promise that a switch can break.
@@ -60,6 +62,13 @@ const fn target(action: &Action) -> Option<Target> {
         | Action::UnstallDisk { node } => Some((*node, *node)),
         _ => None,
     }
+}
+
+const fn is_about_disk(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::SetDisk { .. } | Action::StallDisk { .. } | Action::UnstallDisk { .. }
+    )
 }
 
 impl UserAction {
@@ -93,6 +102,7 @@ impl UserAction {
             is_by_user,
             preset: None,
             returns_to: None,
+            usual_disk: DiskSettings::default(),
             explains_timers: false,
             skips_pre_vote: false,
             omits_reason: network.deviates
@@ -126,6 +136,23 @@ impl UserAction {
         let is_same_kind = is_like(&self.action);
         let is_simultaneous = std::mem::replace(&mut self.last_at, record.at) == record.at;
         let is_same_gesture = is_simultaneous && is_by_user == self.is_by_user;
+        if self.other_kinds.is_empty() && is_about_disk(&self.action) && is_about_disk(action) {
+            // A repair can take three actions.
+            if is_same_gesture && is_by_user && self.count == 1 && target(action) == target(&self.action) {
+                *taken = true;
+                self.action = action.clone();
+                self.consequence = Consequence::of(action, network);
+                return Effect::MovesToTop;
+            }
+            // The line names one duration for all its disks.
+            if let (Action::SetDisk { dials: own, .. }, Action::SetDisk { dials, .. }) =
+                (&self.action, action)
+                && own != dials
+            {
+                self.over = true;
+                return Effect::StaysInPlace;
+            }
+        }
         // A new node gets the conditions of the others, and the leader is asked to make it a member.
         let admits = matches!(
             action,
@@ -247,6 +274,7 @@ impl UserAction {
     /// Notes the preset whose links the action sets, or the return to the usual conditions, in a run with these settings.
     pub(super) fn with_preset(mut self, settings: &Settings) -> Self {
         self.returns_to = Some(UsualConditions::of(settings)).filter(|usual| usual.are_set_by(&self.action));
+        self.usual_disk = settings.disk;
         if let Action::SetAllLinks { dials } = self.action {
             let has_links = |preset: &Preset| preset.conditions(settings).link == dials;
             self.preset = Preset::ALL.into_iter().find(has_links);
@@ -264,6 +292,10 @@ impl UserAction {
         let (mut says, mut why) = texts::action(&self.action, self.count, &self.sides, self.leader_term);
         if !self.other_kinds.is_empty() {
             why = texts::conditions(all);
+        } else if self.is_by_user
+            && let Some(told) = texts::disks(&self.action, self.count, self.usual_disk)
+        {
+            (says, why) = told;
         }
         if let (Some(preset), Action::SetAllLinks { dials }, true) =
             (self.preset, &self.action, self.is_by_user)

@@ -1,10 +1,11 @@
-//! What follows at once from a stop, a restart, a cut or a heal, even if that is nothing.
+//! What follows at once from a stop, a restart, a cut, a heal or a faulty disk, even if that is nothing.
 
 mod texts;
 
 use super::network::Network;
-use crate::story::texts::{link_is_cut, reaches_majority};
-use raft_sim::{Action, NodeId};
+use crate::story::texts::{answers_after_own_disk, link_is_cut, reaches_majority};
+use crate::topology::disks::is_slow;
+use raft_sim::{Action, DiskSettings, NodeId};
 
 #[derive(Clone, Debug)]
 pub(super) struct Consequence {
@@ -48,6 +49,10 @@ impl Consequence {
                 Some((leader, other)) => texts::reaches_again(leader, other),
                 None => texts::can_vote(a, b),
             },
+            Action::SetDisk { node, dials } if is_slow(dials, DiskSettings::default()) => {
+                disk(node, network)?
+            }
+            Action::StallDisk { node } => disk(node, network)?,
             Action::Partition { .. } => leadership(None, network),
             Action::MendAll => {
                 let action = &network.latest_action;
@@ -89,6 +94,14 @@ impl Consequence {
             restarted,
         })
     }
+}
+
+fn disk(node: NodeId, network: &Network) -> Option<String> {
+    let leader = network.working_leader().filter(|_| !network.deviates)?;
+    Some(match leader == node {
+        true => answers_after_own_disk(leader),
+        false => texts::needs_only_a_majority(leader),
+    })
 }
 
 fn are_followers(nodes: &[NodeId], network: &Network) -> bool {

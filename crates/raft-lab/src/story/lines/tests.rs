@@ -394,7 +394,7 @@ fn same_change_on_several_nodes_is_reported_with_node_count() {
         story.act(Action::StallDisk { node });
     }
     assert_eq!(story.titles().len(), 1);
-    assert_eq!(story.why("You changed the conditions"), "3 disks stall");
+    assert_eq!(story.why("You stalled 3 disks"), "Nothing more is saved there");
 
     let timing = story.run.cluster().timing_of(NodeId(1));
     for node in nodes {

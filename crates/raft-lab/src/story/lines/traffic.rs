@@ -8,7 +8,7 @@ use super::network::Network;
 use super::{Line, LineContent};
 use crate::conditions::starts_writing;
 use raft_sim::kv::ClientRequest;
-use raft_sim::{Action, Cluster, Event, EventId, EventKind, Instant, NodeId, Record, SubmissionId};
+use raft_sim::{Action, Cluster, Event, EventId, EventKind, Instant, Micros, NodeId, Record, SubmissionId};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -21,6 +21,16 @@ pub struct Writes {
     last: String,
     /// The voters that a fault kept from all of them.
     without: Vec<NodeId>,
+}
+
+/// Outages with no action between them.
+#[derive(Clone, Copy, Debug, Default)]
+struct Series {
+    count: u32,
+    total: Micros,
+    ended_at: Instant,
+    /// True if no line has told the end of the latest one.
+    is_untold: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -36,6 +46,7 @@ pub(super) struct Traffic {
     early_start: Option<Instant>,
     /// The line of the write that ends an outage. It waits for the line about the outage.
     confirmed: Option<Line>,
+    series: Series,
     /// The line about the end of the last outage.
     resumed: Option<EventId>,
     /// Nodes that an action has told to take a snapshot.
@@ -104,7 +115,10 @@ impl Traffic {
         // On a lossy network, many writes need a retry. Only the first of a series is news.
         let is_repetition = self.resumed == Some(newest);
         let content = match &record.what {
-            EventKind::Acted(action) if starts_writing(action) => texts::starts(),
+            EventKind::Acted(action) if starts_writing(action) => {
+                self.is_stalled = false;
+                texts::starts()
+            }
             EventKind::Acted(Action::StopWriting) => texts::stops(),
             // The wait belongs to the conditions that the user has just left.
             EventKind::WritesStalled { since } | EventKind::WritesResumed { since }
@@ -115,6 +129,9 @@ impl Traffic {
             }
             EventKind::WritesStalled { since } => {
                 self.is_stalled = true;
+                if network.unrest.since >= self.series.ended_at && !self.series.is_untold {
+                    self.series = Series::default();
+                }
                 // The client notices late. By then the caption may be about the election that ends the outage.
                 if is_repetition || election_at >= Some(*since) {
                     return None;
@@ -130,22 +147,47 @@ impl Traffic {
                     network.has_only_slowed(*since),
                 )
             }
-            EventKind::WritesResumed { since } => {
+            EventKind::WritesResumed { since } if network.has_only_slowed(*since) => {
                 self.is_stalled = false;
-                // The answer can arrive when its leader is already gone, or about to be replaced.
+                self.series = Series::default();
                 if is_repetition || !network.has_settled_leader() {
                     return None;
                 }
                 self.resumed = Some(record.id);
-                let is_safe = cluster.violations().all(|(event, _)| event > record.id);
-                match network.has_only_slowed(*since) {
-                    true => texts::slowed(record.at.since(*since)),
-                    false => texts::resumed(record.at.since(*since), is_safe),
-                }
+                texts::slowed(record.at.since(*since))
+            }
+            EventKind::WritesResumed { since } => {
+                self.is_stalled = false;
+                self.series = Series {
+                    count: self.series.count.saturating_add(1),
+                    total: Micros(self.series.total.0 + record.at.since(*since).0),
+                    ended_at: record.at,
+                    is_untold: true,
+                };
+                self.end_of_series(record, network, cluster)?
+            }
+            EventKind::Answered { .. } if self.series.is_untold && !self.is_stalled => {
+                self.end_of_series(record, network, cluster)?
             }
             _ => return None,
         };
         Some(line_of(record, content))
+    }
+
+    /// An answer can arrive when its leader is already gone, or about to be replaced. Then a later one tells the outage.
+    fn end_of_series(
+        &mut self,
+        record: &Record,
+        network: &Network,
+        cluster: &Cluster,
+    ) -> Option<LineContent> {
+        if !network.has_settled_leader() {
+            return None;
+        }
+        self.series.is_untold = false;
+        self.resumed = Some(record.id);
+        let is_safe = cluster.violations().all(|(event, _)| event > record.id);
+        Some(texts::resumed(self.series, is_safe))
     }
 
     /// Returns a line for a routine write that is confirmed.

@@ -6,6 +6,7 @@ mod claims;
 mod commands;
 pub(crate) mod copies;
 mod deviations;
+mod disks;
 pub(crate) mod facts;
 mod figure_2;
 mod opening;
@@ -157,6 +158,7 @@ fn parse(clause: &str) -> Option<(Claim, Words)> {
             opening::CLAIMS,
             claims::CLAIMS,
             commands::CLAIMS,
+            disks::CLAIMS,
             deviations::CLAIMS,
             figure_2::CLAIMS,
         ]

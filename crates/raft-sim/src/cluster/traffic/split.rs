@@ -121,12 +121,14 @@ impl Cluster {
                 split.phase = Phase::FirstWrite;
                 let request = set(SPLIT_KEY, VALUES.0 + split.offset);
                 self.submit_once(request, leader, cause);
+                self.traffic.outages.second_write = self.second_client();
+                self.begin_wait(cause);
+                self.abandon_wait_if_idle();
                 self.schedule_split_step(STEP, cause);
             }
             Phase::FirstWrite => match self.ready_leader().filter(|_| is_free) {
                 Some(leader) => {
                     self.traffic.split.phase = Phase::Rest;
-                    self.restart_outage_clock();
                     let request = set(SPLIT_KEY, VALUES.1 + self.traffic.split.offset);
                     let submission = self.add_submission(request, leader);
                     self.send_until_answered(submission, leader, AskReason::Told, cause);

@@ -13,7 +13,9 @@ use raft_sim::{Action, ClockSettings, DiskSettings, Micros, Running, Timing};
 use yew::prelude::*;
 
 /// Longest disk write that can be set, in milliseconds.
-const FLUSH_MAX_MILLIS: u32 = 200;
+const FLUSH_MAX_MILLIS: u32 = 5_000;
+/// Up to here, it can be set to the millisecond.
+const FLUSH_FINE_MAX_MILLIS: u32 = 200;
 /// Longest election timeout that can be set, in milliseconds.
 const TIMEOUT_MAX_MILLIS: u32 = 4_000;
 /// Shortest election timeout and heartbeat interval that can be set, in milliseconds. The heartbeat interval is
@@ -31,6 +33,9 @@ pub struct DiskSettingsProps {
     /// The `data-command` attributes of the two sliders: write time and jitter.
     pub names: [&'static str; 2],
     pub settings: DiskSettings,
+    /// The longest write time, if the disks differ. `settings` are then those of the quickest.
+    #[prop_or_default]
+    pub slowest: Option<Micros>,
     pub onchange: Callback<DiskSettings>,
 }
 
@@ -52,9 +57,9 @@ pub fn DiskSettingsForm(props: &DiskSettingsProps) -> Html {
     html! {
         <div class="dials">
             <Slider name={props.names[0]} label={texts::WRITE_TIME.now()} unit="ms" value={millis(settings.flush)} max={FLUSH_MAX_MILLIS}
-                  onchange={onflush} />
+                  fine_max={FLUSH_FINE_MAX_MILLIS} differs_up_to={props.slowest.map(millis)} onchange={onflush} />
             <Slider name={props.names[1]} label={texts::WRITE_JITTER.now()} unit="ms" value={millis(settings.jitter)}
-                  max={millis(settings.flush)} onchange={onjitter} />
+                  max={millis(settings.flush)} fine_max={FLUSH_FINE_MAX_MILLIS} onchange={onjitter} />
         </div>
     }
 }

@@ -9,7 +9,8 @@ use crate::nouns::{node_name, with_nodes};
 use crate::say;
 use crate::story::lines::LineContent;
 use crate::story::texts::{YOU, names, was_leader};
-use raft_sim::{Action, MessageId, NodeId, Settings, Term, story};
+use crate::topology::disks::is_slow;
+use raft_sim::{Action, DiskSettings, MessageId, NodeId, Settings, Term, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
 /// changed, `sides` are the groups of a split network, and `leader_term` is the term in which the node was leader.
@@ -124,10 +125,13 @@ fn generic_action(action: &Action, count: usize) -> (String, String) {
         Action::UnstallDisk { .. } if count > 1 => {
             say!("{count} disks work again", "{count} Platten arbeiten wieder")
         }
-        Action::SetDisk { .. } if count > 1 => say!(
-            "{count} disks get new settings",
-            "{count} Platten bekommen neue Einstellungen"
-        ),
+        Action::SetDisk { dials, .. } if count > 1 => {
+            let flush = span(dials.flush);
+            say!(
+                "{count} disks take {flush} for each write",
+                "{count} Platten brauchen {flush} je Schreibvorgang"
+            )
+        }
         Action::SetLink { .. } if count > 1 => say!(
             "{count} links get new settings",
             "{count} Verbindungen bekommen neue Einstellungen"
@@ -151,6 +155,47 @@ fn generic_action(action: &Action, count: usize) -> (String, String) {
         _ => Text::new("changed the conditions", "hast die Bedingungen geändert").to_owned(),
     };
     (says, why)
+}
+
+/// Describes what the user has done to `count` disks. `usual` is the disk with which the run has begun.
+pub(super) fn disks(action: &Action, count: usize, usual: DiskSettings) -> Option<(String, String)> {
+    let which = |node: &NodeId| match (count, node_name(*node)) {
+        (1, node) => say!("{node}'s disk", "die Platte von {node}"),
+        _ => say!("{count} disks", "{count} Platten"),
+    };
+    Some(match action {
+        Action::SetDisk { node, dials } => {
+            let which = which(node);
+            let flush = span(dials.flush);
+            let says = match is_slow(*dials, usual) {
+                true => say!("slowed {which}", "hast {which} gebremst"),
+                false if *dials == usual => say!("repaired {which}", "hast {which} repariert"),
+                false => say!("changed {which}", "hast {which} verstellt"),
+            };
+            (says, say!("Saving takes {flush}", "Speichern dauert {flush}"))
+        }
+        Action::StallDisk { node } => {
+            let which = which(node);
+            (
+                say!("stalled {which}", "hast {which} hängen lassen"),
+                say!("Nothing more is saved there", "Dort wird nichts mehr gespeichert"),
+            )
+        }
+        Action::UnstallDisk { node } => {
+            let which = which(node);
+            (
+                say!(
+                    "got {which} working again",
+                    "hast {which} wieder in Gang gebracht"
+                ),
+                say!(
+                    "What was waiting is saved now",
+                    "Was gewartet hat, wird jetzt gespeichert"
+                ),
+            )
+        }
+        _ => return None,
+    })
 }
 
 /// Describes actions that switch pre-vote or check-quorum on several nodes.

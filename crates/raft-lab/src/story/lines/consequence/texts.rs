@@ -78,3 +78,10 @@ pub(super) fn no_leader(needed: Option<u32>) -> String {
         ),
     }
 }
+pub(super) fn needs_only_a_majority(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "{leader} needs only a majority of the disks",
+        "{leader} braucht nur eine Mehrheit der Platten"
+    )
+}

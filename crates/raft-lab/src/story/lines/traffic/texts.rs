@@ -1,11 +1,11 @@
 //! Texts about the client that keeps writing.
 
-use super::Writes;
+use super::{Series, Writes};
 use crate::format::{hundredths, with_capital};
 use crate::i18n::Text;
 use crate::say;
 use crate::story::lines::late_effect::{Fault, texts::delayed};
-use crate::story::lines::{LineContent, State};
+use crate::story::lines::{Fact, LineContent, State};
 use crate::story::texts::{CLIENT, names, number};
 use raft_sim::traffic::KEY;
 use raft_sim::{Micros, Term};
@@ -19,7 +19,7 @@ pub(super) fn starts() -> LineContent {
     LineContent {
         subject: CLIENT.into(),
         says: say!("starts writing", "beginnt zu schreiben"),
-        fact: Some(crate::story::lines::Fact::WritesBegin),
+        fact: Some(Fact::WritesBegin),
         why: say!(
             "It counts {key} up, one write at a time",
             "Er zählt {key} hoch, Schritt für Schritt"
@@ -62,6 +62,7 @@ pub(super) fn slowed(wait: Micros) -> LineContent {
     LineContent {
         subject: WRITES.into(),
         says: TAKE_LONGER.into(),
+        fact: Some(Fact::Slowed),
         why: say!(
             "The client waited {wait} for one",
             "Der Client hat einmal {wait} gewartet"
@@ -71,11 +72,18 @@ pub(super) fn slowed(wait: Micros) -> LineContent {
 }
 
 /// `is_safe` is true if the simulator has found no violation, which the loss of a confirmed write would be.
-pub(super) fn resumed(outage: Micros, is_safe: bool) -> LineContent {
-    let outage = hundredths(outage);
+pub(super) fn resumed(series: Series, is_safe: bool) -> LineContent {
+    let count = number(series.count);
+    let total = hundredths(series.total);
     LineContent {
         subject: WRITES.into(),
-        says: say!("resumed after {outage}", "ging nach {outage} weiter"),
+        says: match series.count {
+            1 => say!("resumed after {total}", "ging nach {total} weiter"),
+            _ => say!(
+                "resumed after {count} outages, {total} in all",
+                "ging nach {count} Ausfällen von zusammen {total} weiter"
+            ),
+        },
         why: if is_safe {
             say!("No confirmed write was lost", "Nichts Bestätigtes ging verloren")
         } else {

@@ -145,6 +145,10 @@ pub(super) const CLAIMS: &[Claim] = &[
         let is_small = |group: &Vec<NodeId>| (group.iter().filter(|node| c.facts.runs(**node)).count() as u64) < c.number(1);
         c.words.numbers == [groups.len() as u64, c.facts.majority()] && groups.iter().all(is_small)
     }),
+    (Plain, "That is why clusters have an odd size", |c| {
+        let voters = c.facts.0.configuration().all_voters();
+        voters.iter().all(|node| 2 * c.facts.groups().iter().find(|group| group.contains(node)).unwrap().iter().filter(|other| voters.contains(other)).count() == voters.len())
+    }),
     (Plain, "Without a majority, no leader can be elected and nothing can be committed", no_voter_has_majority),
     (Leader, "There are # leaders, but only N can commit", |c| {
         c.facts.leaders().len() as u64 == c.number(0) && c.facts.working_leader() == Some(c.node(0))
@@ -173,6 +177,16 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, r"The client waited #\.# s for one", |c| named_outage(c).is_some()),
     (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
     (Effect, r"Writes resumed after #\.# s", |c| named_outage(c).is_some() && !have_only_slowed(c, named_outage(c)) && has_settled_on_a_leader(c)),
+    (Effect, r"Writes resumed after # outages, #\.# s in all", |c| {
+        let lengths = c.facts.records().filter_map(|record| match record.what {
+            EventKind::WritesResumed { since } => Some(record.at.since(since).0),
+            _ => None,
+        });
+        // Later outages may have ended, and wait for the next caption.
+        let lengths = Vec::from_iter(lengths);
+        let mut series = lengths.windows(usize::try_from(c.number(0)).unwrap());
+        series.any(|series| series.iter().sum::<u64>() / 10_000 == 100 * c.number(1) + c.number(2)) && has_settled_on_a_leader(c)
+    }),
     (Plain, "No confirmed write was lost", |c| c.facts.0.violations().next().is_none()),
     (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
     (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
@@ -242,8 +256,6 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "They were told not to wait for their election timers", |c| c.subjects().iter().all(|node| was_asked(c, *node))),
     (Plain, "The link from N to N is cut|N cannot reach N", |c| c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "The link from N to N is set to .*", |c| c.facts.has_acted(|action| matches!(action, Action::SetLink { .. }))),
-    (Plain, "N's disk stalls", |c| c.facts.0.node(c.node(0)).is_some_and(|node| node.disk_stalled)),
-    (Plain, "N's disk gets new settings|# disks get new settings", |c| c.facts.has_acted(|action| matches!(action, Action::SetDisk { .. }))),
     (Plain, "The conditions change", |c| c.facts.has_acted(sets_conditions)),
     (Plain, "N's clock runs at .* speed", |c| c.facts.has_acted(|action| matches!(action, Action::SetClock { .. }))),
     (Effect, "The client asks N for [a-z]+", |c| c.facts.is_waiting()),
