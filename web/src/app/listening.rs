@@ -60,9 +60,10 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
         }
     }));
     if let Some(document) = window.document() {
-        others.push(on(&document, "visibilitychange", || {
-            Msg::Window(WindowEvent::Visibility)
-        }));
+        // A tab that was opened in the background gets only the second.
+        for event in ["visibilitychange", "freeze"] {
+            others.push(on(&document, event, || Msg::Window(WindowEvent::Visibility)));
+        }
     }
     for query in [
         "(prefers-reduced-motion: reduce)",

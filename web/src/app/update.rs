@@ -135,7 +135,12 @@ impl App {
                 return self.measure() || was_compact != self.visit.layout.compact;
             }
             WindowEvent::Measured => {}
-            WindowEvent::Visibility => self.frames.visible = browser::is_visible(),
+            WindowEvent::Visibility => {
+                self.frames.visible = browser::is_visible();
+                if !self.frames.visible {
+                    self.visit.hide();
+                }
+            }
             WindowEvent::Preferences => {
                 self.preferences.motion = preferences::motion();
                 self.print(browser::matches("print"));

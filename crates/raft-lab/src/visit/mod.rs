@@ -190,6 +190,13 @@ impl Visit {
         }
     }
 
+    /// Call it when the tab is hidden or suspended. Its timers may then rest for long, so its mark would look like a crash.
+    pub fn hide(&self) {
+        if self.host.read(CRASH_MARK_KEY).is_some_and(|mark| mark != "1") {
+            self.host.write(CRASH_MARK_KEY, None);
+        }
+    }
+
     /// Saves the lab, because the page is about to close.
     pub fn leave(&self) {
         self.host.write(CRASH_MARK_KEY, None);

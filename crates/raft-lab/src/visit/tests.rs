@@ -235,6 +235,7 @@ fn reload_keeps_the_run_of_its_tab_whatever_another_tab_has_saved() {
 fn run_that_has_crashed_or_frozen_a_tab_is_not_restored() {
     let (crashed, frozen, mut reloaded) = (restoring_tab(), restoring_tab(), restoring_tab());
     crashed.visit.host().write(CRASH_MARK_KEY, Some("1"));
+    crashed.visit.hide();
     frozen.hang(20_000);
     // However quickly the visitor tries again, the attempts end.
     for _ in 0..2 {
@@ -249,6 +250,15 @@ fn run_that_has_crashed_or_frozen_a_tab_is_not_restored() {
             texts::SAVED_AFTER_CRASH.now()
         );
     }
+}
+
+#[test]
+fn tab_that_is_suspended_just_after_a_restore_has_not_crashed() {
+    let suspended = restoring_tab();
+    suspended.visit.hide();
+    suspended.hang(20_000);
+    let next = suspended.another();
+    assert_eq!(next.visit.lab.notice().unwrap().text, texts::RUN_RESTORED.now());
 }
 
 #[test]
