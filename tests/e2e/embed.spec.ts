@@ -52,11 +52,14 @@ test("frame shows only stage, caption, timeline and controls, or just the stage 
   await expect(page.locator("button:visible, a:visible, [data-caption], [data-timeline]")).toHaveCount(0);
 });
 
-test("frame stays paused until the user presses play, and its stage ignores clicks", long, async ({ lab, page }) => {
+test("frame stays paused until the user presses play, and a click on its stage points to the full page", long, async ({ lab, page }) => {
   await alone(lab, "seed=7&speed=1");
   await lab.expectPaused();
   const box = await lab.link("A-B").boundingBox();
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + (box?.height ?? 0) / 2);
+  await expect(page.locator(".notice")).toContainText("Open in Raftarium");
+  await page.locator(".notice button").click();
+  await expect(page.locator(".notice")).toHaveCount(0);
   await lab.command("play").click();
   await lab.leader();
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", "none");

@@ -19,6 +19,8 @@ use crate::features::timeline::view::Playhead;
 use crate::features::timeline::view::Timeline;
 use crate::stage::nouns;
 use crate::ui::icons::Icon;
+use crate::ui::keys::target;
+use crate::ui::widgets::filtered;
 use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
@@ -34,6 +36,8 @@ use yew::prelude::*;
 pub enum Msg {
     /// The frame was scrolled into or out of view.
     InView(bool),
+    /// The user has clicked a stage that only shows a run.
+    StageClicked,
     /// Update the link to the full page, because the user is about to open it.
     UpdateFullPageLink,
     /// The host page sent a message, which may be invalid.
@@ -86,6 +90,10 @@ impl Embedded {
         let (ready, lab) = (visit.is_ready(), &mut visit.lab);
         match msg {
             Msg::InView(in_view) => self.in_view = in_view,
+            Msg::StageClicked => {
+                lab.notify(texts::ONLY_SHOWS);
+                return Reply::RENDER;
+            }
             Msg::UpdateFullPageLink => self.update_full_page_link(visit),
             Msg::SendState => {
                 self.throttle.timer_fired();
@@ -207,6 +215,13 @@ impl Embedded {
                 { self.full_page_link() }
             </div>
         }
+    }
+
+    /// Returns the handler for the element around an inert stage, which gets the clicks on that.
+    pub fn on_inert_click(&self) -> Callback<MouseEvent> {
+        filtered(&self.send, |event: MouseEvent| {
+            (target(&event)?.id() == "stage").then_some(Msg::StageClicked)
+        })
     }
 
     /// The link to the full page.

@@ -8,6 +8,10 @@ pub const OPEN_HELP: Text = Text::new(
     "Open this run at this moment in a new tab, with all controls.",
     "Öffnet diesen Lauf an dieser Stelle in einem neuen Tab, mit allen Bedienelementen.",
 );
+pub const ONLY_SHOWS: Text = Text::new(
+    "To stop nodes or cut links, choose \u{201c}Open in Raftarium\u{201d}.",
+    "Um Knoten zu stoppen oder Verbindungen zu trennen, wähle \u{201e}In Raftarium öffnen\u{201c}.",
+);
 
 /// Description of a node for screen readers.
 pub fn node(name: &str, role: &str, term: &str, state: &str) -> String {
