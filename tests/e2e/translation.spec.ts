@@ -107,7 +107,8 @@ test("the headline, a step and the buttons for stepping and sending can be read 
   await page.setViewportSize({ width: 1366, height: 650 });
   await pausedLab("").go(lab);
   await step(lab);
-  await expect(page.locator(".step-parts dt").nth(1)).toContainText("ø");
+  for (const part of [0, 1]) await expect(page.locator(".step-parts dt").nth(part)).toContainText("ø");
+  await expect(page.locator(".step-parts dd").last()).toContainText("ø");
   await expect(lab.command("submit")).toContainText("ø");
   await expect(page.locator('.transport .step:not([translate="no"] *)')).toHaveCount(2);
 });

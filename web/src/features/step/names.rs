@@ -5,6 +5,7 @@ use crate::features::page::Page;
 use crate::features::request::Request;
 use crate::i18n::language;
 use crate::ui::keys::target;
+use crate::ui::translation::passage;
 use raft_lessons::{GLOSSARY, Word};
 use yew::prelude::*;
 
@@ -41,6 +42,20 @@ pub(super) fn linked_formula(text: &str) -> Html {
 /// Marks only names such as `votedFor`, because the text may have a user's key, such as `votes`.
 pub(super) fn linked(text: &str) -> Html {
     marked(text, |name| word_of(name).filter(|_| is_identifier(name)))
+}
+
+/// Like [`linked`], for a sentence that a browser may translate. The names of nodes, variables and keys stay.
+pub(super) fn sentence(text: &str) -> Html {
+    let words = text.split_inclusive(' ').map(|word| {
+        let name = word.trim_matches(|char: char| !char.is_alphanumeric());
+        let is_node = name.len() == 1 && name.chars().all(char::is_uppercase);
+        if is_node || is_identifier(name) || word.contains('=') {
+            html! { <span translate="no">{ linked(word) }</span> }
+        } else {
+            word.into()
+        }
+    });
+    passage(text, words.collect())
 }
 
 /// The names take no focus, because a step has dozens. The keyboard finds them in the search.

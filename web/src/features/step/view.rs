@@ -95,7 +95,7 @@ pub fn parts(step: &Step, page: &Page) -> Html {
         changes.push(variable(&change.name(), &change.from, &change.to));
     }
     if !step.outputs.is_empty() {
-        outputs.push(element("p", VERBATIM, vec![linked(&step.outputs.join("; "))]));
+        outputs.push(element("p", "", vec![names::sentence(&step.outputs.join("; "))]));
     }
     // Long fields begin beside the title, so that two lines are still enough.
     let is_long = step
@@ -115,7 +115,11 @@ pub fn parts(step: &Step, page: &Page) -> Html {
     let input = vec![title, " ".into(), fields];
     let label = |label: Text| text("dt", "", label.now());
     let parts = vec![
-        part(text("dt", VERBATIM, &step.receiver), input, texts::NOTHING),
+        part(
+            element("dt", "", vec![names::sentence(&step.receiver)]),
+            input,
+            texts::NOTHING,
+        ),
         part(label(texts::CHECKS), checks, texts::NO_RULE),
         part(label(texts::CHANGES), changes, texts::NOTHING),
         part(label(texts::THEN), outputs, texts::NOTHING),
