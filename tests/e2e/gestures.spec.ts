@@ -142,6 +142,25 @@ test.describe("on a phone", () => {
     }
   });
 
+  test("a steep drag splits the network in a window that does not scroll @chromium", async ({ lab, page }) => {
+    await page.setViewportSize({ width: 390, height: 664 });
+    await lab.open({ seed: "2a" });
+    const top = await middle(lab, "A");
+    const x = (top.x + (await middle(lab, "B")).x) / 2;
+    const session = await page.context().newCDPSession(page);
+    await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y: top.y - 15 }] });
+    for (let y = top.y; y < top.y + 220; y += 20) await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x, y }] });
+    await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+    await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
+  });
+
+  test("eleven nodes leave the caption in sight", long, async ({ lab, page }) => {
+    await page.setViewportSize({ width: 390, height: 664 });
+    await lab.open({ seed: "2a", nodes: 11, speed: "1" });
+    await lab.leader();
+    await expect(page.locator(".caption-why")).toBeInViewport({ ratio: 1 });
+  });
+
   test("a long press opens the menu of a node and does not stop it @chromium", long, async ({ lab, page }) => {
     await lab.open({ seed: "2a" });
     const session = await page.context().newCDPSession(page);

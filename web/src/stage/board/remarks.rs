@@ -67,7 +67,9 @@ pub(super) fn remarks(layer: &Element, geometry: &Geometry, notes: &[Note]) {
     if line < 2
         && let Some(text) = key(geometry)
     {
-        add_centred_text(layer, geometry, "remark", (0.0, 1), &text);
+        // On a phone, a long caption reaches into the second line.
+        let line = if geometry.grid.is_narrow() { line } else { 1 };
+        add_centred_text(layer, geometry, "remark", (0.0, line), &text);
     }
 }
 
