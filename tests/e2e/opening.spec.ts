@@ -111,6 +111,21 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const)
     expect(await page.evaluate(() => document.body.scrollHeight), "the page does not scroll").toBe(height);
   });
 
+for (const [width, height] of [[390, 664], [320, 568]] as const)
+  test(`on a phone, a struck entry leaves the rows alike, and Back leads away from the ending: ${width}x${height}`, daily(width === 390), async ({ lab, page }) => {
+    await page.setViewportSize({ width, height });
+    await lab.arrive();
+    await lab.skipToSentence("is replaced by");
+    await expect(page.locator('.board [data-status="lost"]')).toHaveCount(1);
+    const heights = await page.locator('.board [data-index="1"] .entry-body').evaluateAll((cells) => cells.map((cell) => cell.getAttribute("height")));
+    expect(heights).toEqual(Array(5).fill(heights[0]));
+    await lab.skipTo(page.locator("[data-ending]"));
+    await lab.command("play").click({ trial: true });
+    await expect(lab.command("previous-sentence")).toBeVisible();
+    await lab.command("previous-sentence").click();
+    await expect(caption(lab)).toContainText("is replaced by");
+  });
+
 test("a cut link starts the client, whose writes turn the large cells into tiles once", async ({ lab, page }) => {
   await lab.arrive();
   await lab.skipToInvitation();
@@ -127,6 +142,7 @@ test("a cut link starts the client, whose writes turn the large cells into tiles
   };
   await expect.poll(look, { timeout: 120_000 }).toBe(1);
   expect(looks).toEqual(["large", "tiles"]);
+  expect((await page.locator(".board [data-tile] .entry-body").first().boundingBox())!.width, "the tiles use the row").toBeGreaterThan(19);
 });
 
 // In Firefox, Playwright cannot send the second click of a double click.

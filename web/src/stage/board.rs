@@ -183,10 +183,10 @@ impl BoardSvg {
             return;
         }
         let rows = scene.nodes.len() - scene.retired.len();
-        let mut grid = if scene.is_opening && self.large_cells.suffice(cluster) {
-            Grid::large(area, rows)
-        } else {
-            Grid::new(area, rows)
+        let mut grid = match scene.is_opening {
+            true if self.large_cells.suffice(cluster) => Grid::large(area, rows),
+            true => Grid::with_wide_tiles(area, rows),
+            false => Grid::new(area, rows),
         };
         // The tapes of real nodes do not contain their state machines.
         if cluster.is_real() {

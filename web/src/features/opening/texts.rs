@@ -27,7 +27,7 @@ pub const TO_TOUR: [Text; 2] = [
     ),
 ];
 pub const TO_CARDS: [Text; 2] = [
-    Text::new("Break a rule", "Eine Regel brechen"),
+    Text::new("Break a rule", "Regel brechen"),
     Text::new(
         "See what Raft loses without it.",
         "Sieh, was Raft ohne sie verliert.",

@@ -69,9 +69,9 @@ impl Geometry<'_> {
         )
     }
 
-    /// In a lesson with low rows, a replaced entry gets a line of its own. In the lab, the rows must stand still.
+    /// In a lesson with low rows, a replaced entry gets a line of its own. Elsewhere, the rows must stand still.
     pub(super) fn has_two_lines(&self, row: &table::Row) -> bool {
-        let is_lesson = self.table.is_roomy && !self.table.has_only_terms;
+        let is_lesson = self.table.is_roomy && !self.table.has_only_terms && !self.grid.is_large;
         is_lesson && !row.head.replaced.is_empty() && !self.grid.has_room_below_cells()
     }
 

@@ -19,6 +19,8 @@ const NARROW_BELOW_WIDTH: f64 = 420.0;
 const ISLAND_GAP: f64 = 9.0;
 /// A board has room for this many tiles, as far as their width allows it.
 const TILES_WANTED: u32 = 31;
+/// The opening has few entries, also after a click has started the client.
+const OPENING_TILES_WANTED: u32 = 15;
 const TILE_WIDTH_MIN: u32 = 13;
 const TILE_WIDTH_MAX: u32 = 24;
 const WORDS_WIDTH_MIN: u32 = 34;
@@ -44,6 +46,7 @@ pub(crate) struct Grid {
     pub(crate) font: f64,
     /// True for the few large cells of the opening.
     pub(crate) is_large: bool,
+    has_wide_tiles: bool,
     rows: usize,
     rows_height: f64,
 }
@@ -75,6 +78,7 @@ impl Grid {
             slot: (state - left) / f64::from(slots),
             font,
             is_large: false,
+            has_wide_tiles: false,
             rows,
             rows_height,
         }
@@ -104,6 +108,14 @@ impl Grid {
         }
     }
 
+    /// The grid of the opening once its large cells have run out.
+    pub(crate) fn with_wide_tiles(area: Rect, rows: usize) -> Self {
+        Self {
+            has_wide_tiles: true,
+            ..Self::new(area, rows)
+        }
+    }
+
     /// Gives the room of the state to this number of columns.
     pub(crate) fn without_state(self, slots: u32) -> Self {
         let slots = slots.max(3);
@@ -121,7 +133,11 @@ impl Grid {
 
     pub(crate) fn widths(&self) -> Widths {
         let room = whole_pixels(self.state - self.left);
-        let tile = (room / TILES_WANTED).clamp(TILE_WIDTH_MIN, TILE_WIDTH_MAX);
+        let tiles = match self.has_wide_tiles {
+            true => OPENING_TILES_WANTED,
+            false => TILES_WANTED,
+        };
+        let tile = (room / tiles).clamp(TILE_WIDTH_MIN, TILE_WIDTH_MAX);
         Widths {
             room,
             tile,

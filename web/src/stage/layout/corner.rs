@@ -166,7 +166,7 @@ impl Corner {
         let body = rect(left, top, size);
         let label = rect(left + GAP, body.bottom + 2.0, words);
         if takes_room {
-            area.top = area.top.max(label.bottom + 2.0);
+            area.top = area.top.max(label.bottom + GAP);
             // That leaves room for the first client's label too, which would else go into their row.
             if self.label.width() <= 0.0 {
                 self.label = rect(
@@ -176,12 +176,13 @@ impl Corner {
                 );
             }
         }
-        let port = Point::new(body.left + GAP / 2.0, body.bottom - GAP);
+        // The line runs down beside the label before it turns to its node.
+        let corner = Point::new(body.left + GAP / 2.0, body.bottom - GAP);
         ClientPlace {
             body,
             label,
-            corner: port,
-            port,
+            corner,
+            port: Point::new(body.left, label.bottom + 2.0),
         }
     }
 

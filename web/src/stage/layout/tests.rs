@@ -127,6 +127,28 @@ fn two_clients_do_not_cover_each_other_on_a_phone() {
 }
 
 #[test]
+fn label_of_the_second_client_is_clear_of_its_line_and_of_the_islands() {
+    for window in [LAB, TOUR, PHONE, (1_366.0, 430.0, 2.0, 2.0, 0.0)] {
+        let mut areas = layout(5, window, &[]).areas;
+        areas.has_second_client = true;
+        let groups = [vec![2, 3, 4], vec![0, 1]];
+        let layout = Layout::new(5, Size::new(window.0, window.1), areas, &groups);
+        let ClientPlace {
+            label, corner, port, ..
+        } = layout.client_place(true);
+        for node in &layout.nodes[..2] {
+            let bend = layout.client_bend(port, node.centre).unwrap_or(node.centre);
+            assert!(
+                !label.crossed_by(corner, port) && !label.crossed_by(port, bend),
+                "{window:?}"
+            );
+        }
+        let is_near = |island: &Island| island.bounds.overlaps(label.grown(4.0));
+        assert!(!layout.islands.iter().any(is_near), "{window:?}");
+    }
+}
+
+#[test]
 fn added_node_moves_from_the_middle_to_its_position() {
     let (before, after) = (layout(5, LAB, &[]), layout(6, LAB, &[]));
     assert_eq!(after.between(&before, 1.0).nodes[5].centre, after.nodes[5].centre);
