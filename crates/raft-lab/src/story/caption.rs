@@ -266,7 +266,7 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
     Some(Caption {
         says,
         why: match is_halved(cluster) {
-            true => format!("{} {}", i18n::NO_MAJORITY_WHY, texts::WHY_ODD),
+            true => format!("{} {}", texts::NEITHER_HALF, texts::WHY_ODD),
             false => i18n::NO_MAJORITY_WHY.to_owned(),
         },
         ..Caption::default()

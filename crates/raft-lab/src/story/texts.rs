@@ -38,14 +38,6 @@ pub(super) fn plural(nodes: usize, one: Text, more: Text) -> &'static str {
 pub(super) const CAN_SINGULAR: Text = Text::new("can", "kann");
 pub(super) const CAN_PLURAL: Text = Text::new("can", "können");
 
-pub(super) fn answers_after_own_disk(leader: NodeId) -> String {
-    let leader = node_name(leader);
-    say!(
-        "{leader} confirms a write only once its own disk has it",
-        "{leader} bestätigt erst, was auf seiner eigenen Platte ist"
-    )
-}
-
 pub(super) fn gets_no_answer(node: NodeId, from: &[NodeId]) -> String {
     let (node, from) = (node_name(node), names(from));
     say!(

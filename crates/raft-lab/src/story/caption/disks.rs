@@ -9,7 +9,6 @@ use super::steady::{WRITES_UNTIL_LAG, left_behind};
 use super::{Caption, Remedy, leaders, runs};
 use crate::story::deviates;
 use crate::story::lines::{Fact, Line};
-use crate::story::texts::answers_after_own_disk;
 use crate::topology::disks::DiskFault;
 use crate::topology::reach::Reach;
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, NodeSetting, Observed};
@@ -57,11 +56,6 @@ fn slow_leader(cluster: &Cluster, disks: &Disks) -> Caption {
     let leader = disks.leader;
     let disk = cluster.disk_settings(leader).unwrap_or_default();
     let least = Micros(disk.flush.0 - disk.jitter.0 + 2 * cluster.settings().client.latency.0);
-    let why = format!(
-        "{}. {}",
-        answers_after_own_disk(leader),
-        texts::stays_leader(leader)
-    );
     let successor = disks
         .quick
         .first()
@@ -71,7 +65,10 @@ fn slow_leader(cluster: &Cluster, disks: &Disks) -> Caption {
             label: texts::make_leader(to),
             actions: vec![Action::Transfer { node: leader, to }],
         }),
-        ..state(texts::each_write_takes(leader, least), why)
+        ..state(
+            texts::each_write_takes(leader, least),
+            texts::stays_leader(leader),
+        )
     }
 }
 

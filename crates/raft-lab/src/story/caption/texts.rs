@@ -54,6 +54,7 @@ pub(super) fn no_majority_reached(groups: Option<usize>, needed: u32) -> String 
         ),
     }
 }
+pub(super) const NEITHER_HALF: Text = Text::new("Neither half can commit.", "Keine Hälfte kann committen.");
 pub(super) const WHY_ODD: Text = Text::new(
     "That is why clusters have an odd size.",
     "Deshalb haben Cluster eine ungerade Größe.",

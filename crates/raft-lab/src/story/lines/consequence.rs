@@ -3,7 +3,7 @@
 mod texts;
 
 use super::network::Network;
-use crate::story::texts::{answers_after_own_disk, link_is_cut, reaches_majority};
+use crate::story::texts::{link_is_cut, reaches_majority};
 use crate::topology::disks::is_slow;
 use raft_sim::{Action, DiskSettings, NodeId};
 
@@ -99,7 +99,7 @@ impl Consequence {
 fn disk(node: NodeId, network: &Network) -> Option<String> {
     let leader = network.working_leader().filter(|_| !network.deviates)?;
     Some(match leader == node {
-        true => answers_after_own_disk(leader),
+        true => texts::answers_after_own_disk(leader),
         false => texts::needs_only_a_majority(leader),
     })
 }

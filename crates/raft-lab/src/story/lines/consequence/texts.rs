@@ -85,3 +85,10 @@ pub(super) fn needs_only_a_majority(leader: NodeId) -> String {
         "{leader} braucht nur eine Mehrheit der Platten"
     )
 }
+pub(super) fn answers_after_own_disk(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "{leader} confirms a write only once its own disk has it",
+        "{leader} bestätigt erst, was auf seiner eigenen Platte ist"
+    )
+}

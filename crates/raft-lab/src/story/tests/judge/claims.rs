@@ -6,7 +6,7 @@ use crate::conditions::presets::Preset;
 use crate::conditions::rule::current_settings;
 use crate::conditions::sets_conditions;
 use crate::story::caption::STAND_MIN;
-use raft_sim::raft::RoleReason;
+use raft_sim::raft::{CommitReason, RoleReason};
 use raft_sim::{Action, Event, EventKind, Instant, NodeId, Observed, Role, Running};
 use std::collections::BTreeSet;
 
@@ -149,7 +149,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         let voters = c.facts.0.configuration().all_voters();
         voters.iter().all(|node| 2 * c.facts.groups().iter().find(|group| group.contains(node)).unwrap().iter().filter(|other| voters.contains(other)).count() == voters.len())
     }),
-    (Plain, "Without a majority, no leader can be elected and nothing can be committed", no_voter_has_majority),
+    (Plain, "Without a majority, no leader can be elected and nothing can be committed|Neither half can commit", no_voter_has_majority),
     (Leader, "There are # leaders, but only N can commit", |c| {
         c.facts.leaders().len() as u64 == c.number(0) && c.facts.working_leader() == Some(c.node(0))
     }),
@@ -200,7 +200,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     }),
     (Effect, "CMD is committed|CMD is applied only once", |c| c.facts.is_committed(c.command())),
     (Effect, "The client has its answer to CMD", |c| c.facts.is_committed(c.command()) || c.facts.deviates() && !is_open(c, c.command())),
-    (Plain, "A majority stores it: NS confirmed first", |c| c.words.nodes[0].len() as u64 >= c.facts.majority() && c.all(0, |node| c.facts.has(node, c.command()))),
+    (Plain, "A majority stores it: NS confirmed first", |c| c.words.nodes[0].len() as u64 >= majority_at_commit(c) && c.all(0, |node| c.facts.has(node, c.command()))),
     (Plain, "Entry # of term # commits everything before it", |c| c.facts.0.node_ids().any(|node| {
         c.facts.0.entry(node, raft_sim::Index(c.number(0))).is_some_and(|entry| entry.id.term.0 == c.number(1) && entry.committed_by_leader)
     })),
@@ -291,6 +291,37 @@ pub(super) fn counts_majority(c: &Case) -> bool {
             c.facts.majority(),
             c.facts.0.configuration().voters().len() as u64,
         ]
+}
+
+/// A change of members that has waited for a commit is appended in the same event, and its majority came too late for that.
+fn majority_at_commit(c: &Case) -> u64 {
+    let is_commit = |record: &&raft_sim::Record| {
+        matches!(
+            record.what,
+            EventKind::Node(Event::Committed {
+                why: CommitReason::Majority { .. },
+                ..
+            })
+        )
+    };
+    let commit = c.facts.records().find(is_commit);
+    let own = c
+        .facts
+        .records()
+        .filter(|record| commit.is_some_and(|commit| commit.node == record.node));
+    let mut changes = own.filter_map(|record| match &record.what {
+        EventKind::Node(Event::MembershipAppended { configuration, .. }) => Some((record, configuration)),
+        _ => None,
+    });
+    match (changes.next(), commit) {
+        (Some((change, _)), Some(commit)) if change.id > commit.id && change.at == commit.at => {
+            let first = u64::from(c.facts.0.settings().nodes) / 2 + 1;
+            changes
+                .next()
+                .map_or(first, |(_, members)| members.majority() as u64)
+        }
+        _ => c.facts.majority(),
+    }
 }
 
 fn no_voter_has_majority(c: &Case) -> bool {
