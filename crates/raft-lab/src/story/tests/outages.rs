@@ -104,17 +104,17 @@ fn writing_lab(seed: u64) -> Lab {
 #[test]
 fn marked_outages_are_those_of_the_requests() {
     use Command::{PauseNode, RepairAll, SlowDisk, SplitNetwork, Stop, TimeOut};
+    /// A disk stalls between two writes, long after another was slowed.
+    const RARE_SEED: u64 = 172;
     let mut total = 0;
-    for seed in sweep::sample(0..200) {
+    for seed in sweep::sample(0..200).chain([RARE_SEED]) {
         let mut lab = writing_lab(seed);
         let mut requests = Requests::default();
         let mut play = |lab: &mut Lab, millis| {
             for _ in 0..millis / 20 {
                 lab.advance_to(lab.now().plus(Micros::from_millis(20)));
-                let caption = lab.caption();
-                let mut findings = judge::findings(&caption, lab.cluster());
-                findings.retain(|finding| finding.contains("Writes resumed") || finding.contains("disk"));
-                assert_eq!(findings, [""; 0], "seed {seed}");
+                let findings = judge::findings(&lab.caption(), lab.cluster());
+                assert_eq!(findings, [""; 0], "seed {seed} at {}", lab.now());
             }
             let records = lab.cluster().journal().since(requests.next);
             records.for_each(|record| requests.note(record));

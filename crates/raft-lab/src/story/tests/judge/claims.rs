@@ -519,7 +519,12 @@ fn have_only_slowed(c: &Case, since: Option<Instant>) -> bool {
     let has_paused = c
         .facts
         .has_acted(|action| matches!(action, Action::Pause { .. } | Action::Suspend { .. }));
-    has_kept_its_leader(c, since) && c.facts.has_acted(sets_conditions) && last_fault < since && !has_paused
+    let is_stalled = c.facts.0.node_ids().any(|node| c.facts.0.is_stalled(node));
+    has_kept_its_leader(c, since)
+        && c.facts.has_acted(sets_conditions)
+        && last_fault < since
+        && !has_paused
+        && !is_stalled
 }
 
 /// Returns the start of the outage whose duration the clause gives, in seconds and hundredths.
