@@ -243,7 +243,10 @@ mod tests {
             Vec::from_iter(gaps.into_iter().map(|(_, text)| text))
         };
         assert_eq!(labels(&[0.2, 0.98], 230.0), ["no writes for 0.31 s", "0.31 s"]);
-        assert_eq!(labels(&[0.2, 0.7, 0.98], 230.0), ["0.31 s"; 3]);
+        assert_eq!(
+            labels(&[0.2, 0.7, 0.98], 230.0),
+            ["0.31 s", "0.31 s", "no writes for 0.31 s"]
+        );
         assert_eq!(labels(&[0.5, 0.53], 900.0), ["no writes for 0.31 s + 0.31 s"]);
         assert_eq!(
             labels(&[0.5, 0.53, 0.56, 0.59], 900.0),

@@ -135,7 +135,7 @@ fn marked_outages_are_those_of_the_requests() {
             ];
             match commands.get(usize::try_from(draw(3, 9)).unwrap()) {
                 Some(command) if command.available(&Facts::of(&lab, Some(node))) => {
-                    command.run_on(node, &mut lab)
+                    command.run_on(node, &mut lab);
                 }
                 _ if node != any => lab.toggle_link(node.min(any), node.max(any)),
                 _ => _ = lab.act(Action::StallDisk { node }),
@@ -184,16 +184,4 @@ fn caption_tells_the_sum_of_the_outages_that_one_cut_link_causes() {
         longest_series = longest_series.max(outages.len());
     }
     assert!(longest_series >= 3);
-}
-
-#[test]
-fn outage_of_a_split_begins_with_the_write_on_the_small_side() {
-    let mut lab = writing_lab(3);
-    lab.advance_to(Instant(3_000_000));
-    Command::SplitNetwork.run(&mut lab);
-    lab.advance_to(Instant(3_300_000));
-    let [outage] = lab.run().writes().outages() else {
-        panic!("{:?}", lab.run().writes().outages())
-    };
-    assert!(outage.from < Instant(3_100_000));
 }

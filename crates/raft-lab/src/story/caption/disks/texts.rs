@@ -73,17 +73,15 @@ pub(super) fn commits_with_quickest(leader: NodeId, majority: usize) -> String {
 }
 pub(super) fn too_few_are_quick(majority: usize, quick: usize) -> String {
     let majority = count(majority);
-    match quick {
-        1 => say!(
+    if quick == 1 {
+        return say!(
             "A majority is {majority} disks, and only one keeps up.",
             "Eine Mehrheit sind {majority} Platten, und nur eine kommt mit."
-        ),
-        _ => {
-            let quick = count(quick);
-            say!(
-                "A majority is {majority} disks, and only {quick} keep up.",
-                "Eine Mehrheit sind {majority} Platten, und nur {quick} kommen mit."
-            )
-        }
+        );
     }
+    let quick = count(quick);
+    say!(
+        "A majority is {majority} disks, and only {quick} keep up.",
+        "Eine Mehrheit sind {majority} Platten, und nur {quick} kommen mit."
+    )
 }

@@ -54,13 +54,11 @@ pub(super) const CLAIMS: &[Claim] = &[
 
 /// Returns `true` if this holds for the disk that the caption names first, or else for as many as it counts.
 fn disks_are(c: &Case, holds: impl Fn(NodeId) -> bool) -> bool {
-    match c.words.nodes.first().or(c.title.nodes.first()) {
-        Some(nodes) => holds(nodes[0]),
-        None => {
-            let count = c.title.numbers.first().or(c.words.numbers.first());
-            count.is_some_and(|count| c.facts.nodes(holds).len() as u64 >= *count)
-        }
+    if let Some(nodes) = c.words.nodes.first().or(c.title.nodes.first()) {
+        return holds(nodes[0]);
     }
+    let count = c.title.numbers.first().or(c.words.numbers.first());
+    count.is_some_and(|count| c.facts.nodes(holds).len() as u64 >= *count)
 }
 
 fn flush_micros(c: &Case, node: NodeId) -> u64 {
