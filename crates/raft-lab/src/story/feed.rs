@@ -15,8 +15,8 @@ use std::rc::Rc;
 /// user goes back in time.
 const LINES_MAX: usize = 1_000;
 
-/// A new leader outranks other news for this long, which at reading pace is enough to read it.
-const NEW_LEADER_PRIORITY: Micros = Micros::from_millis(12);
+/// A new leader or a second copy outranks other news for this long, which at reading pace is enough to read it.
+const PRIORITY: Micros = Micros::from_millis(12);
 
 /// A lost write is not explained again within this many lines.
 const LOSS_KNOWN_LINES: usize = 6;
@@ -139,25 +139,32 @@ impl Feed {
     }
 
     /// Returns the newest line that is not about routine writes, the end of a staging, or a loss that has been told.
+    /// A second copy comes first, since nothing else explains why a log has a command twice.
     pub fn latest(&self) -> Option<&Rc<lines::Line>> {
         let is_news = |line: &lines::Line| match line.content.fact {
             Some(Fact::StagingEnds) => false,
             Some(Fact::NeverCommitted) => !self.has_told_loss(line),
             _ => !line.is_routine(),
         };
-        self.story().iter().find(|line| is_news(line))
+        let second_copy = self.with_priority(|fact| fact == Fact::AppliedOnce);
+        second_copy.or_else(|| self.story().iter().find(|line| is_news(line)))
     }
 
-    /// Returns the line of an election that has just been won, unless an action or a violation has followed it.
+    /// Returns the line of an election that has just been won.
     pub(super) fn new_leader(&self) -> Option<&Rc<lines::Line>> {
-        let is_recent = |line: &&Rc<lines::Line>| self.unrest().until.since(line.at) < NEW_LEADER_PRIORITY;
+        self.with_priority(|fact| matches!(fact, Fact::Won(..)))
+    }
+
+    /// Returns a line that has just stated such a fact, unless an action or a violation has followed it.
+    fn with_priority(&self, is_wanted: fn(Fact) -> bool) -> Option<&Rc<lines::Line>> {
+        let is_recent = |line: &&Rc<lines::Line>| self.unrest().until.since(line.at) < PRIORITY;
         let recent = self.story().iter().take_while(is_recent);
         let mut ordinary = recent.take_while(|line| {
             let is_violation =
                 line.content.state == State::Bad && line.content.fact != Some(Fact::NeverCommitted);
             line.has_causes && !is_violation || line.content.fact == Some(Fact::WritesBegin)
         });
-        ordinary.find(|line| matches!(line.content.fact, Some(Fact::Won(..))))
+        ordinary.find(|line| line.content.fact.is_some_and(is_wanted))
     }
 
     /// Returns the line of a leader that has stepped down for the winner of an `election`.

@@ -111,6 +111,8 @@ pub enum Fact {
     Committed,
     /// A command is lost, and its client was promised nothing.
     NeverCommitted,
+    /// The second copy of a retried command is committed, and skipped.
+    AppliedOnce,
     /// This node has won an election. That made this many leaders.
     Won(NodeId, usize),
     /// A leader has stepped down, because this node has won a later term.

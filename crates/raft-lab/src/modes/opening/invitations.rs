@@ -40,7 +40,7 @@ impl Invitation {
         if Voters::of(cluster).are_too_few() {
             return (!repairs.is_empty()).then_some(Self::Repair(repairs));
         }
-        if event_time(cluster) < told_at(run) {
+        if !is_all_told(run) {
             return None;
         }
         let stages = Stages::of(run);
@@ -80,10 +80,15 @@ impl Invitation {
 
 /// Returns `true` once all stages have been shown, and all faults are over.
 pub(super) fn are_all_over(run: &Run) -> bool {
-    event_time(run.cluster()) >= told_at(run)
+    is_all_told(run)
         && repairs(run.cluster()).is_empty()
         && Stages::of(run).in_order().len() == Stage::ALL.len()
         && is_settled(run.cluster())
+}
+
+/// A write that waits for the news comes before an invitation, and before the ending.
+fn is_all_told(run: &Run) -> bool {
+    event_time(run.cluster()) >= told_at(run) && writes::is_told(run)
 }
 
 /// Returns the time by which the latest action, election and confirmation have been told.

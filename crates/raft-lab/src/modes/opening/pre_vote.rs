@@ -2,22 +2,33 @@
 
 use crate::conditions::rule::{Rule, current_settings};
 use crate::conditions::{is_cut, past_actions, starts_writing};
+use crate::modes::opening::step::elected_at;
 use crate::modes::opening::{texts, writes};
 use crate::story::caption::Caption;
-use raft_sim::{EventKind, Instant, Run};
+use raft_sim::{Action, Event, EventKind, Instant, Run};
 
 /// The caption of the client's start has room for it. Without a leader a pre-vote comes first, so the cut's own says it.
 pub(super) fn told_in(mut story: Caption, run: &Run) -> Caption {
     let cluster = run.cluster();
-    let Some(record) = story.event.and_then(|event| cluster.journal().get(event)) else {
+    let (Some(last), Some(cut_at)) = (past_actions(run).last(), switched_on_at(run)) else {
         return story;
     };
-    let (EventKind::Acted(action), Some(cut_at)) = (&record.what, switched_on_at(run)) else {
-        return story;
+    let told = story.event.and_then(|event| cluster.journal().get(event));
+    // Of all other news, only an election and a commit come first.
+    let is_fresh = !writes::has_stood(cluster, last.stamp.at)
+        && elected_at(run) < Some(last.stamp.at)
+        && !told.is_some_and(|record| matches!(record.what, EventKind::Node(Event::Committed { .. })));
+    let is_told = |is_action: fn(&Action) -> bool| {
+        told.is_some_and(|record| matches!(&record.what, EventKind::Acted(action) if is_action(action)))
     };
-    if starts_writing(action) {
-        story.why = texts::PRE_VOTE_IS_ON.into();
-    } else if is_cut(action) && record.at == cut_at && writes::working_leader(cluster).is_none() {
+    if is_told(starts_writing) || starts_writing(&last.action) && is_fresh {
+        return Caption {
+            says: texts::CLIENT_STARTS.into(),
+            why: texts::PRE_VOTE_IS_ON.into(),
+            ..Caption::default()
+        };
+    }
+    if is_told(is_cut) && last.stamp.at == cut_at && writes::working_leader(cluster).is_none() {
         story.why = format!("{} {}", story.marked[1].as_str(), texts::PRE_VOTE_IS_ON);
     }
     story

@@ -19,7 +19,9 @@ pub(super) enum Step {
     // Write
     Writing(NodeId),
     Copying(NodeId),
-    Committed,
+    Committed {
+        has_second_copy: bool,
+    },
     // Fail
     Stopped(NodeId),
     CandidateAgain(NodeId),

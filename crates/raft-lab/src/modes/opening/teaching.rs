@@ -10,7 +10,7 @@ use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, FIRST, is_write};
 use crate::topology::reach::Reach;
 use crate::topology::running::runs;
-use raft_sim::{Action, Cluster, Event, EventKind, NodeId, Observed, Record, Role, Run, Stamped};
+use raft_sim::{Action, Cluster, Event, EventKind, Index, NodeId, Observed, Record, Role, Run, Stamped};
 
 /// Returns `false` for an action that changes what the sentences take for granted.
 fn is_foreseen(done: &Stamped) -> bool {
@@ -34,7 +34,9 @@ pub(super) fn step(run: &Run) -> Option<Step> {
     let begins = |record: &Record| match (step, &record.what) {
         (Step::Candidate(..), EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Candidate,
         (Step::Elected { .. }, EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Leader,
-        (Step::Committed, EventKind::Node(Event::Committed { .. })) => record.node == run.cluster().leader(),
+        (Step::Committed { .. }, EventKind::Node(Event::Committed { .. })) => {
+            record.node == run.cluster().leader()
+        }
         (Step::Voting(_), EventKind::Node(Event::VoteGranted { .. }))
         | (Step::Copying(_), EventKind::Accepted { .. }) => true,
         _ => false,
@@ -122,7 +124,12 @@ fn write_state(run: &Run, leader: NodeId) -> Option<Step> {
     }
     match entry_with(cluster, leader, "x=5") {
         None => (write.node == leader && write.attempts == 1).then_some(Step::Writing(leader)),
-        Some(entry) if entry.committed => Some(Step::Committed),
+        Some(entry) if entry.committed => {
+            let mut entries = (1..).map_while(|index| cluster.entry(leader, Index(index)));
+            let has_second_copy =
+                entries.any(|other| other.text == entry.text && cluster.is_repeat(leader, other.id.index));
+            Some(Step::Committed { has_second_copy })
+        }
         Some(entry) => (entry.id.term == cluster.node(leader)?.status.term).then_some(Step::Copying(leader)),
     }
 }

@@ -103,13 +103,19 @@ pub(super) fn step(step: Step, is_by_page: bool) -> (String, String) {
                 ),
             )
         }
-        Step::Committed => (
-            say!("{x5} is committed.", "{x5} ist committet."),
-            say!(
+        Step::Committed { has_second_copy } => {
+            let mut why = say!(
                 "It now survives even if any two nodes fail.",
                 "Es bleibt jetzt erhalten, auch wenn zwei Knoten ausfallen."
-            ),
-        ),
+            );
+            if has_second_copy {
+                why += &say!(
+                    " Despite a retry, {x5} is applied only once.",
+                    " Trotz Wiederholung wird {x5} nur einmal angewendet."
+                );
+            }
+            (say!("{x5} is committed.", "{x5} ist committet."), why)
+        }
         Step::Stopped(node) => {
             let node = node_name(node);
             (
@@ -301,6 +307,8 @@ pub(super) fn prompt(invitation: &Invitation) -> (String, String) {
 
 const WATCH_THE_LOGS: Text = Text::new("Keep an eye on the logs.", "Achte dabei auf die Logs.");
 
+pub(super) const CLIENT_STARTS: Text =
+    Text::new("The client starts writing.", "Der Client beginnt zu schreiben.");
 pub(super) const PRE_VOTE_IS_ON: Text = Text::new(
     "The cut turned pre-vote on: nodes ask before they start an election.",
     "Seit der Trennung gilt Vorabstimmung: Knoten fragen, bevor sie eine Wahl starten.",

@@ -3,6 +3,7 @@
 use crate::conditions::rule::current_settings;
 use crate::conditions::{START_WRITING, past_actions, starts_writing};
 use crate::modes::faults::{event_time, has_led};
+use crate::modes::opening::step::elected_at;
 use crate::topology::islands::is_replicating;
 use crate::topology::reach::Reach;
 use crate::topology::recipient::Recipient;
@@ -34,11 +35,15 @@ pub fn next_write(run: &Run) -> Action {
 }
 
 /// Returns what the client does now in the opening. With pre-vote, which a cut link has switched on, it keeps writing.
-/// It starts once there is a majority, since no caption would tell it before.
+/// It starts once a leader with a majority has been announced, since no caption would tell it before.
 pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
     let cluster = run.cluster();
-    let keeps_writing =
-        || was_sent(run, FIRST) && current_settings(cluster).pre_vote && working_leader(cluster).is_some();
+    let keeps_writing = || {
+        was_sent(run, FIRST)
+            && current_settings(cluster).pre_vote
+            && working_leader(cluster).is_some()
+            && elected_at(run).is_some_and(|at| has_stood(cluster, at))
+    };
     on_small_side(run)
         .or_else(|| on_large_side(run))
         .or_else(|| first(run))
@@ -130,12 +135,17 @@ pub(super) fn was_switched(run: &Run) -> bool {
 }
 
 /// Returns `true` once the last action has been told, and the answer to a retry, which may have left a second copy.
-fn is_told(run: &Run) -> bool {
+pub(super) fn is_told(run: &Run) -> bool {
     let cluster = run.cluster();
     let acted = past_actions(run).last().map(|last| last.stamp.at);
     let retries = named(cluster).filter(|write| write.attempts > 1);
     let news = retries.filter_map(|write| done_at(&write)).chain(acted).max();
-    news.is_none_or(|at| event_time(cluster).since(at) >= NEWS_STANDS)
+    news.is_none_or(|at| has_stood(cluster, at))
+}
+
+/// Returns `true` if the news of an instant has stood long enough for a caption.
+pub(super) fn has_stood(cluster: &Cluster, news_at: Instant) -> bool {
+    event_time(cluster).since(news_at) >= NEWS_STANDS
 }
 
 fn submit(node: NodeId, command: &str) -> Action {

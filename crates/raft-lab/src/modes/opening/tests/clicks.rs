@@ -14,12 +14,14 @@ use raft_sim::raft::random::mix;
 const VISITS: u64 = 1_000;
 /// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
 /// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, two writes
-/// that a split catches, and a leader that is elected on a large side which has lost its majority.
-const RARE_VISITS: [u64; 9] = [
-    100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071,
+/// that a split catches, a leader that is elected on a large side which has lost its majority, a client that starts
+/// amid other news, and a second copy that is committed together with the first.
+const RARE_VISITS: [u64; 11] = [
+    100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071, 600_189, 600_182,
 ];
 const VISITS_WITH_CONTROLS: u64 = 500;
-const RARE_VISITS_WITH_CONTROLS: [u64; 0] = [];
+/// Visits with: a retry that is answered just before the ending, and two second copies amid other news.
+const RARE_VISITS_WITH_CONTROLS: [u64; 3] = [700_016, 700_053, 700_055];
 /// *Back* goes no further.
 const FIRST_INSTANT: Instant = Instant(135_000);
 const GESTURES_MAX: u64 = 5;
@@ -245,5 +247,5 @@ fn play_visits(count: u64, rare: &[u64], uses_controls: bool) {
     }
     println!("{endings} of {} visits have reached the ending", seeds.len());
     tally.assert_empty();
-    assert!(endings * 10 >= seeds.len() * 9);
+    assert!(only.is_some() || endings * 10 >= seeds.len() * 9);
 }

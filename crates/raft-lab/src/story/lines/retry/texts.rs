@@ -3,7 +3,7 @@
 use crate::nouns::node_name;
 use crate::say;
 use crate::story::lines::command::Entry;
-use crate::story::lines::{LineContent, State};
+use crate::story::lines::{Fact, LineContent, State};
 use crate::story::texts::{CLIENT, names};
 use raft_sim::kv::Answer;
 use raft_sim::{Index, NodeId};
@@ -81,6 +81,7 @@ pub(super) fn repeated(name: &str, committed: &[Index], entry: &Entry, deduplica
     if deduplicates {
         return LineContent {
             says: say!("is applied only once", "wird nur einmal angewendet"),
+            fact: Some(Fact::AppliedOnce),
             why: say!(
                 "The client sent it again, so entries {first} and {again} both hold it. {leader} skips entry {again}",
                 "Der Client hat es erneut geschickt, also steht es in den Einträgen {first} und {again}. {leader} überspringt Eintrag {again}"

@@ -31,6 +31,8 @@ pub(super) const CLAIMS: &[Claim] = &[
     }),
     (Plain, "It now survives even if any # nodes fail", |c| c.facts.nodes(|node| c.facts.has(node, c.command())).len() as u64 > c.number(0)),
 
+    (Plain, "Despite a retry, CMD is applied only once", |c| c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).iter().any(|entry| c.facts.0.is_repeat(node, entry.id.index)))),
+
     (Effect, "The client's CMD waits, and the timers run down", |c| is_open(c, c.command()) && c.facts.nodes(|node| c.facts.leads(node) || c.facts.campaigns(node)).is_empty()),
     (Effect, "CMD is still there, and the client tries CMD again", |c| c.subject(|node| c.facts.has(node, c.command())) && is_open(c, &c.words.commands[1])),
     (Plain, "N is missing, but # of the # nodes are enough", |c| !c.facts.runs(c.node(0)) && !c.facts.has(c.node(0), c.command()) && counts_majority(c)),
