@@ -370,6 +370,16 @@ fn enqueued() -> Recording {
     })
 }
 
+fn measured_writes() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let pause = raft_sim::traffic::PAUSE;
+        let node = then(1_500, vec![Action::MeasureWrites { pause }])
+            .leader()
+            .expect("a leader");
+        then(1_500, vec![Action::Stop { node }]);
+    })
+}
+
 fn rewritten_rule() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let (rule, text) = (raft_sim::edits::RuleName::Commit, "copies == nodes".to_owned());
@@ -531,6 +541,12 @@ fn new_links() -> Vec<NewLink> {
             None,
         ),
         (
+            "measured-writes",
+            "a client's wait through a failover is an outage",
+            measured_writes(),
+            None,
+        ),
+        (
             "rewritten-rule",
             "a leader that waits for every copy commits a write",
             rewritten_rule(),
@@ -638,6 +654,17 @@ fn towards_logs() -> Recording {
 fn given_logs() -> Recording {
     let table = Table::from_address("S1:3,stopped,term3/(b):1,4/1,2,5").unwrap();
     prove_loss(&table, B, Index(1)).unwrap().recording()
+}
+
+/// Links and lessons name events by their numbers. The fingerprint misses a record that only tells something, such as an
+/// outage. [`store`] has chosen the middle of the journal, so each link knows its length.
+#[test]
+fn journals_of_stored_links_keep_their_lengths() {
+    for (name, ..) in new_links().into_iter().filter(|(.., event)| event.is_none()) {
+        let (link, _) = &stored()[&format!("core-{}-{name}", Recording::CORE)];
+        let length = link.recording.replay().expect("it replays").journal().end().0;
+        assert_eq!(link.event, Some(EventId(length / 2)), "{name}");
+    }
 }
 
 /// Stores a link of this version, unless the file exists.

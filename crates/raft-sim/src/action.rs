@@ -330,11 +330,17 @@ pub enum Action {
         /// The request as typed, such as `add x 2`.
         command: String,
     },
+    /// Like [`Action::KeepWriting`], but any long wait is an [outage](crate::traffic::Outage), with or without a retry.
+    MeasureWrites {
+        /// The time from an answer to the next write.
+        pause: Micros,
+    },
 }
 
 impl Action {
     /// Returns the request that this action gives to a client, as it was typed.
     #[must_use]
+    #[allow(clippy::wildcard_enum_match_arm, reason = "few actions are requests")]
     pub fn request(&self) -> Option<&str> {
         match self {
             Self::Submit { command, .. } | Self::SubmitOnce { command, .. } | Self::Enqueue { command } => {

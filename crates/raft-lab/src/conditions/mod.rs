@@ -18,12 +18,15 @@ use raft_sim::{
     Action, Cluster, Micros, NodeId, Observed, Run, Settings, SettingsError, Stamped, Timing, traffic,
 };
 
-pub const START_WRITING: Action = Action::KeepWriting {
+pub const START_WRITING: Action = Action::MeasureWrites {
     pause: traffic::PAUSE,
 };
 
 pub(crate) const fn starts_writing(action: &Action) -> bool {
-    matches!(action, Action::KeepWriting { .. } | Action::StartWriting { .. })
+    matches!(
+        action,
+        Action::KeepWriting { .. } | Action::MeasureWrites { .. } | Action::StartWriting { .. }
+    )
 }
 
 pub(crate) fn edit_action(edit: &Expression) -> Action {

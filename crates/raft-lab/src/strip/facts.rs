@@ -137,6 +137,7 @@ pub(super) fn of_action(cluster: &Cluster, step: EventId, action: &Action, newes
         Action::MendAll
         | Action::TimeOut { .. }
         | Action::KeepWriting { .. }
+        | Action::MeasureWrites { .. }
         | Action::Restart { .. }
         | Action::Resume { .. }
         | Action::Mend { .. }

@@ -301,7 +301,7 @@ pub(super) fn acted(cluster: &Cluster, action: &Action, newest: NodeId) -> Words
         Action::MendAll => words(say!("the network", "das Netz"), say!("heals", "heilt")),
         Action::AddNode => of(newest, say!("is added", "kommt hinzu")),
         Action::Stop { node } => of(*node, say!("stops", "stoppt")),
-        Action::KeepWriting { .. } | Action::StartWriting { .. } => words(
+        Action::KeepWriting { .. } | Action::MeasureWrites { .. } | Action::StartWriting { .. } => words(
             say!("the client", "der Client"),
             say!("keeps writing", "schreibt laufend"),
         ),

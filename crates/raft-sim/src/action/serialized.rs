@@ -96,6 +96,7 @@ action_kinds! {
     Figure2Only,
     SubmitOnce { node: node, command: command },
     Enqueue { command: command },
+    MeasureWrites { pause: pause },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

@@ -9,6 +9,7 @@ pub(super) mod postponed_changes;
 
 use super::Cluster;
 use super::journal::{Causes, EventKind, LossReason};
+use super::traffic::Writing;
 use crate::action::{ActError, Action, Running};
 use crate::id::{EventId, MessageId};
 use crate::kv::ClientRequest;
@@ -123,8 +124,9 @@ impl Cluster {
             Action::TearWrite { node } => self.tear_write(node, causes),
             Action::WipeDisk { node } => self.wipe_disk(node, causes),
             Action::AwaitLife { within } => self.await_recovery(within, event),
-            Action::StartWriting { pause } => self.start_writing(pause, false, event),
-            Action::KeepWriting { pause } => self.start_writing(pause, true, event),
+            Action::StartWriting { pause } => self.start_writing(pause, Writing::Adaptive, event),
+            Action::KeepWriting { pause } => self.start_writing(pause, Writing::Steady, event),
+            Action::MeasureWrites { pause } => self.start_writing(pause, Writing::Measured, event),
             Action::StopWriting => self.stop_writing(),
             Action::StartFromLogs { logs } => self.start_from_logs(&logs, &causes),
             Action::StartTowardsLogs { logs } => self.start_towards_logs(&logs, &causes),

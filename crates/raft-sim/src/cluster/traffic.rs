@@ -2,6 +2,7 @@
 
 mod outages;
 mod retries;
+mod retry_outages;
 mod search;
 mod split;
 
@@ -14,11 +15,23 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::traffic::KEY;
 use outages::Outages;
 use raft::{Instant, LogId, Micros, NodeId, Term, Ticket};
+use retry_outages::RetryOutages;
 use search::LeaderSearch;
 use split::Split;
 
 /// In a slow cluster, the timeout grows by at most this factor.
 const TIMEOUT_GROWTH_MAX: u64 = 10;
+
+/// The action that has begun the writing. Stored runs depend on the differences.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Writing {
+    /// `StartWriting`: an outage lengthens the next timeout.
+    Adaptive,
+    /// `KeepWriting`.
+    Steady,
+    /// `MeasureWrites`: a long wait is an outage, and a retry is none.
+    Measured,
+}
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Traffic {
@@ -39,7 +52,10 @@ pub(super) struct Traffic {
     latency: Micros,
     /// `false` after `StartWriting`, whose recordings depend on an outage counting as latency.
     ignores_outages: bool,
+    /// Whether `outages` are recorded, or else `retry_outages`.
+    is_measured: bool,
     outages: Outages,
+    retry_outages: RetryOutages,
     split: Split,
 }
 
@@ -124,19 +140,21 @@ impl Cluster {
         !self.traffic.submissions.is_empty()
     }
 
-    pub(super) fn start_writing(&mut self, pause: Micros, ignores_outages: bool, event: EventId) {
+    pub(super) fn start_writing(&mut self, pause: Micros, writing: Writing, event: EventId) {
         let traffic = &mut self.traffic;
-        traffic.ignores_outages = ignores_outages;
+        traffic.ignores_outages = writing != Writing::Adaptive;
         let was_writing = traffic.pause.replace(pause).is_some();
         if was_writing || traffic.pending.is_some() {
             return;
         }
         traffic.served_by = None;
+        traffic.is_measured = writing == Writing::Measured;
         self.resume_writing(event);
     }
 
     fn resume_writing(&mut self, cause: EventId) {
         self.traffic.split.end_rest();
+        self.restart_retry_outage_clock();
         self.send_routine_write(cause);
     }
 
@@ -202,6 +220,7 @@ impl Cluster {
             } else if !write.is_disturbed {
                 traffic.latency = self.now.since(write.since);
             }
+            self.end_retry_outage(event);
         }
         if self.is_routine(settled) {
             self.give_up_second_write(event);

@@ -29,6 +29,9 @@ struct Confirmation {
 /// A time in which the client that keeps writing waited, and no write was confirmed. It lasts at least
 /// [`OUTAGE_MIN`](crate::traffic::OUTAGE_MIN), and either twice as long as one of the two waits before it, or
 /// another node ends it. The wait for the first leader is no outage.
+///
+/// That is the rule of [`Action::MeasureWrites`]. After the other actions that begin the writing, an outage needs a
+/// timeout or a refusal, and counts from the previous confirmation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
     /// When the first write that waits was sent, or the previous confirmation if that is later.

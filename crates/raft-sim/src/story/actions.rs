@@ -126,7 +126,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
                 ),
             )
         }
-        Action::StartWriting { .. } | Action::KeepWriting { .. } => (
+        Action::StartWriting { .. } | Action::KeepWriting { .. } | Action::MeasureWrites { .. } => (
             say("the client", "der Client"),
             say(
                 "starts to write continuously",

@@ -81,6 +81,7 @@ impl EndedFault {
             | Action::Restart { .. }
             | Action::Configure { .. }
             | Action::KeepWriting { .. }
+            | Action::MeasureWrites { .. }
             | Action::StopWriting => return network.ended_fault,
             _ => return None,
         };

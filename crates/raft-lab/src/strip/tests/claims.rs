@@ -37,7 +37,7 @@ pub(super) const CLAUSES: &[Claim] = &[
     ("heals", |c| c.actions().any(|action| *action == Action::MendAll)),
     ("stops", |c| c.actions().any(|action| matches!(action, Action::Stop { node } if c.is(0, *node)))),
     ("is added", |c| c.actions().any(|action| *action == Action::AddNode) && c.before.is_none_or(|before| before.node(c.nodes(0)[0]).is_none()) && c.nodes(0)[0].0 > c.recording.settings.nodes),
-    ("keeps writing", |c| c.actions().any(|action| matches!(action, Action::KeepWriting { .. } | Action::StartWriting { .. }))),
+    ("keeps writing", |c| c.actions().any(|action| matches!(action, Action::KeepWriting { .. } | Action::MeasureWrites { .. } | Action::StartWriting { .. }))),
     ("is delayed", |c| c.actions().any(|action| matches!(action, Action::DelayMessage { name, .. } if c.names(*name)))),
     ("is dropped", |c| c.actions().any(|action| matches!(action, Action::DropMessage { name } if c.names(*name)))),
     ("is duplicated", |c| c.actions().any(|action| matches!(action, Action::DuplicateMessage { name } if c.names(*name)))),

@@ -83,7 +83,9 @@ impl Cluster {
             Action::StartFromLogs { logs } | Action::StartTowardsLogs { logs } => self.check_logs(logs),
             Action::Figure2Only => self.check_figure_2(),
             Action::EditRule { rule, text } => self.check_edit(*rule, text),
-            Action::StartWriting { pause } | Action::KeepWriting { pause } => {
+            Action::StartWriting { pause }
+            | Action::KeepWriting { pause }
+            | Action::MeasureWrites { pause } => {
                 Ok(check_span("pause", *pause, PAUSE_MIN, Settings::DELAY_MAX)?)
             }
             Action::ChangeMembers { node, change } => self.check_change(*node, change, false),

@@ -332,7 +332,9 @@ impl Cluster {
         tracked.round_robin_node = next;
         let causes = std::mem::take(&mut tracked.retry_causes);
         let asked = tracked.node;
-        let next = self.routine_timer(submission, asked, why).unwrap_or(next);
+        let next = self
+            .routine_timer(submission, asked, why, &causes)
+            .unwrap_or(next);
         self.ask(submission, next, why, causes);
     }
 }

@@ -1,4 +1,4 @@
-//! Outages, derived from the times of the client's requests and confirmations.
+//! The outages of `MeasureWrites`, derived from the times of the client's requests and confirmations.
 //!
 //! Timeline, story and comparison all read the two events that this module records.
 
@@ -31,9 +31,13 @@ struct Wait {
 impl Cluster {
     pub(crate) fn has_outage(&self) -> bool {
         (self.traffic.outages.wait).is_some_and(|wait| wait.stalled.is_some())
+            || self.traffic.retry_outages.stalled.is_some()
     }
 
     pub(super) fn begin_wait(&mut self, cause: EventId) {
+        if !self.traffic.is_measured {
+            return;
+        }
         self.traffic.outages.wait.get_or_insert(Wait {
             since: self.now,
             cause,

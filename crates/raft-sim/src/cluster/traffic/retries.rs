@@ -55,6 +55,7 @@ impl Cluster {
         if let Some(leader) = hint.filter(|leader| write.search.believes_hint(*leader, now)) {
             self.ask(submission, leader, AskReason::Hint, Causes::one(event));
         } else {
+            self.begin_retry_outage(Causes::one(event));
             let attempts = self
                 .client
                 .get_mut(submission)
@@ -76,14 +77,17 @@ impl Cluster {
         submission: SubmissionId,
         asked: NodeId,
         why: AskReason,
+        causes: &Causes,
     ) -> Option<NodeId> {
         let (now, nodes) = (self.now, self.nodes());
         let search = &mut self.write_depending_on(submission)?.search;
-        Some(if why == AskReason::NoAnswer {
+        let next = if why == AskReason::NoAnswer {
             search.next_after_timeout(asked, nodes, now)
         } else {
             search.next_after_refusal(nodes, now)
-        })
+        };
+        self.begin_retry_outage(causes.clone());
+        Some(next)
     }
 
     pub(in crate::cluster) fn note_accepted(

@@ -181,6 +181,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::WipeDisk { .. }
         | Action::StartWriting { .. }
         | Action::KeepWriting { .. }
+        | Action::MeasureWrites { .. }
         | Action::StopWriting
         | Action::SplitClients
         | Action::Figure2Only

@@ -94,6 +94,7 @@ fn actions() -> Vec<Action> {
         Action::WipeDisk { node },
         Action::StartWriting { pause: Micros(2_000) },
         Action::KeepWriting { pause: Micros(2_000) },
+        Action::MeasureWrites { pause: Micros(2_000) },
         Action::StopWriting,
         Action::SplitClients,
         Action::Figure2Only,

@@ -283,7 +283,7 @@ fn page_stops_no_node_for_a_returning_visitor() {
         .map(|done| &done.action)
         .collect();
     assert!(
-        matches!(actions[..], [Action::Submit { .. }, Action::KeepWriting { .. }]),
+        matches!(actions[..], [Action::Submit { .. }, Action::MeasureWrites { .. }]),
         "{actions:?}"
     );
 }
