@@ -7,9 +7,13 @@ use super::network::Network;
 use super::{Line, LineContent, OPEN_LINES_MAX};
 use raft_sim::kv::ClientRequest;
 use raft_sim::{
-    AskReason, Cluster, EventId, EventKind, Index, NodeId, PacketKind, Record, SortedMap, SubmissionId,
+    AskReason, Cluster, EventId, EventKind, Index, Instant, Micros, NodeId, PacketKind, Record, SortedMap,
+    SubmissionId,
 };
 use texts::{answered, failed, has_answer, repeated, retried};
+
+/// A retry that crosses the answer to an earlier attempt reaches its node within this time.
+const RETRY_IN_FLIGHT: Micros = Micros::from_millis(100);
 
 /// The commands that may still be retried, or committed again.
 #[derive(Clone, Debug, Default)]
@@ -21,6 +25,8 @@ struct Attempts {
     name: String,
     /// The node that the client last talked to.
     node: NodeId,
+    /// The time of its latest request.
+    asked_at: Instant,
     /// The first leader that accepted the command.
     first_leader: Option<NodeId>,
     /// Its uncommitted entries, each with the event that appended it.
@@ -69,7 +75,8 @@ impl Retries {
                 has_causes: true,
                 writes: None,
             }));
-            !attempts.is_answered || !attempts.pending.is_empty()
+            let may_arrive = attempts.is_retried && record.at.since(attempts.asked_at) < RETRY_IN_FLIGHT;
+            !attempts.is_answered || !attempts.pending.is_empty() || may_arrive
         });
         lines
     }
@@ -90,6 +97,7 @@ impl Retries {
         self.0.get_or_insert_with(*submission, || Attempts {
             name: command(Some(&request), text),
             node: *node,
+            asked_at: record.at,
             first_leader: None,
             pending: Vec::new(),
             committed: Vec::new(),
@@ -113,6 +121,7 @@ impl Attempts {
                 why,
                 ..
             } if *submission == own_submission => {
+                self.asked_at = record.at;
                 let before = std::mem::replace(&mut self.node, *node);
                 let is_silent = *why == AskReason::NoAnswer;
                 if (is_silent || self.first_leader.is_some())

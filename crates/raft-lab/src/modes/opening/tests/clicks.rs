@@ -15,9 +15,9 @@ const VISITS: u64 = 1_000;
 /// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
 /// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, two writes
 /// that a split catches, a leader that is elected on a large side which has lost its majority, a client that starts
-/// amid other news, and a second copy that is committed together with the first.
-const RARE_VISITS: [u64; 11] = [
-    100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071, 600_189, 600_182,
+/// amid other news, a second copy that is committed together with the first, and a retry that crosses its answer.
+const RARE_VISITS: [u64; 12] = [
+    100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071, 600_189, 600_182, 620_068,
 ];
 const VISITS_WITH_CONTROLS: u64 = 500;
 /// Visits with: a retry that is answered just before the ending, and two second copies amid other news.
