@@ -8,7 +8,3 @@ mod messages;
 
 pub use finder::Finder;
 pub use messages::{EditRequest, Report, SearchRequest, Stage, next_run_number};
-
-/// The old name of [`SearchRequest`].
-#[deprecated(note = "use `SearchRequest`")]
-pub type Order = SearchRequest;

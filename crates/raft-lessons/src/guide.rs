@@ -131,14 +131,6 @@ impl Guide {
             .unwrap_or_default()
     }
 
-    /// The old name of [`Guide::names`].
-    #[deprecated(note = "use `names`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn cast(&self) -> NodeNames {
-        self.names()
-    }
-
     /// Returns the place since which the run has played in sight, without a preparation or an action of the chapter,
     /// and the place at which the current tour stop has begun to play.
     #[doc(hidden)]

@@ -51,42 +51,7 @@ pub use link::{LessonLink, LessonLinkError};
 pub use look::{Family, Look};
 pub use node_ref::{NoSuchNode, NodeNames, NodeRef};
 pub use sign::Sign;
-#[expect(deprecated, reason = "programs that use it must still compile")]
-#[doc(hidden)]
-pub use tour::CHAPTERS;
 pub use tour::{CORE_CHAPTERS, TOUR, tour_successor};
-
-/// Deprecated names, for programs that still use them.
-mod renamed {
-    /// The old name of [`LessonAction`](crate::LessonAction).
-    pub use crate::LessonAction as Deed;
-    /// The old name of [`NodeRef`](crate::NodeRef).
-    pub use crate::NodeRef as Who;
-    /// The old name of [`NodeNames`](crate::NodeNames).
-    #[deprecated(note = "use `NodeNames`")]
-    pub type Cast = crate::NodeNames;
-    /// The old name of [`ConditionPart`](crate::ConditionPart).
-    pub use crate::ConditionPart as Part;
-    /// The old name of [`GuideError`](crate::GuideError).
-    pub use crate::GuideError as Stuck;
-    /// The old name of [`JudgeError`](crate::JudgeError).
-    pub use crate::JudgeError as Judged;
-}
-#[expect(deprecated, reason = "programs that use the old names must still compile")]
-#[doc(hidden)]
-pub use renamed::{Cast, Deed, Judged, Part, Stuck, Who};
-
-// The old name of `NoSuchNode`. It is a re-export, because programs create values with `Nobody(...)`, which a
-// type alias does not allow. Re-exports cannot have a deprecation warning.
-#[doc(hidden)]
-pub use node_ref::NoSuchNode as Nobody;
-
-/// The old name of [`autoplay`].
-#[deprecated(note = "use `autoplay`")]
-#[doc(hidden)]
-pub mod robot {
-    pub use crate::autoplay::{Played, check, play};
-}
 
 /// Runs the examples in the README as tests.
 #[cfg(doctest)]

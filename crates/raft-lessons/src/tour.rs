@@ -23,24 +23,6 @@ pub const TOUR: &[&str] = &[
 /// How many chapters of [`TOUR`] are its core. The others are extras, which can be read in any order.
 pub const CORE_CHAPTERS: usize = 8;
 
-/// The twelve chapters of the first tour. Programs rely on their tour stops, so the files never change.
-#[deprecated(note = "use `TOUR`")]
-#[doc(hidden)]
-pub const CHAPTERS: [&str; 12] = [
-    include_str!("../first-tour/01-agree.txt"),
-    include_str!("../first-tour/02-leader.txt"),
-    include_str!("../first-tour/03-write.txt"),
-    include_str!("../first-tour/04-elections.txt"),
-    include_str!("../first-tour/05-partition.txt"),
-    include_str!("../first-tour/06-disk.txt"),
-    include_str!("../first-tour/07-safety.txt"),
-    include_str!("../first-tour/08-disturbance.txt"),
-    include_str!("../first-tour/09-members.txt"),
-    include_str!("../first-tour/10-snapshots.txt"),
-    include_str!("../first-tour/11-reading.txt"),
-    include_str!("../first-tour/12-clients.txt"),
-];
-
 /// Each line has a tour stop of today, then the released ones that it stands for.
 const STOP_REDIRECTS: &str = "\
 agree/three same

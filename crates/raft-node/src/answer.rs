@@ -66,8 +66,3 @@ impl<T> Future for AnswerFuture<T> {
         answer.map(|answer| answer.unwrap_or(Err(RequestError::Stopped)))
     }
 }
-
-/// The former name of [`AnswerFuture`].
-#[deprecated(note = "renamed to `AnswerFuture`")]
-#[doc(hidden)]
-pub type Coming<T> = AnswerFuture<T>;

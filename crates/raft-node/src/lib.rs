@@ -43,9 +43,6 @@ pub mod storage;
 pub mod testing;
 pub mod transport;
 
-#[allow(deprecated)]
-#[doc(hidden)]
-pub use answer::Coming;
 pub use answer::{Answer, AnswerFuture};
 pub use cluster_events::{ClusterEvent, ClusterEvents};
 pub use describe::describe;

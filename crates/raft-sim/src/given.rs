@@ -27,8 +27,6 @@ pub use error::TableError;
 pub use history::{Election, Holder, Occurs, Refutation, Witness, occurs, occurs_among_more, occurs_later};
 pub use paste::Reading;
 pub use proof::{NoProof, abandon_proof, prove_election, prove_loss};
-#[expect(deprecated, reason = "they have been released")]
-pub use proof::{play_election, play_loss};
 pub use safety::{last_safe, safe_terms};
 pub use table::{Row, Table};
 pub use votes::{Candidate, candidates};

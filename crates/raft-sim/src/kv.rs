@@ -301,15 +301,3 @@ impl fmt::Display for Command {
             .try_for_each(|number| write!(f, " {number}"))
     }
 }
-
-/// Former name of `ClientRequest`.
-#[doc(hidden)]
-pub use self::ClientRequest as Ask;
-
-/// Former name of `ApplyOutcome`.
-#[doc(hidden)]
-pub use self::ApplyOutcome as Said;
-
-/// Former name of `DecodedEntry`.
-#[doc(hidden)]
-pub use self::DecodedEntry as Reading;

@@ -45,7 +45,6 @@ pub mod edits;
 mod encoding;
 mod explore;
 mod fingerprint;
-mod former_names;
 pub mod given;
 mod id;
 mod invariants;
@@ -70,8 +69,6 @@ pub use cluster::view::{
 pub use cluster::{Cluster, Tapes};
 pub use explore::{exhaustive, faults, generate, goal, mutants, search, shrink};
 pub use fingerprint::Fingerprint;
-#[doc(hidden)]
-pub use former_names::*;
 pub use id::{
     Endpoint, EventId, Letter, MessageId, SubmissionId, letter, node_name, show_node_labels,
     show_node_numbers,

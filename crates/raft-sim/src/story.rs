@@ -14,7 +14,6 @@ mod edits;
 mod environment;
 mod errors;
 pub mod export;
-mod former_names;
 mod invariants;
 mod messages;
 mod node_events;
@@ -36,8 +35,6 @@ pub use edits::{
 #[doc(hidden)]
 pub use edits::{disputed_clause, own_clause};
 pub use errors::Localized;
-#[doc(hidden)]
-pub use former_names::*;
 pub use invariants::{goal_says, invariant_name, invariant_says, section};
 pub use messages::route;
 pub(crate) use reasons::members;

@@ -49,8 +49,3 @@ pub use recorded::RecordedNode;
 pub use step::Step;
 pub use tape::{Life, Tape};
 pub use trace::Trace;
-
-/// The former name of [`Chunk`].
-#[deprecated(note = "renamed to `Chunk`")]
-#[doc(hidden)]
-pub type Piece = Chunk;

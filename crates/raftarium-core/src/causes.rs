@@ -28,23 +28,10 @@ impl Causes {
     /// No inputs, for example when a node starts.
     pub const NONE: Self = Self(Inputs::None);
 
-    /// No inputs.
-    #[deprecated(note = "renamed to `Causes::NONE`")]
-    #[doc(hidden)]
-    pub const NOTHING: Self = Self::NONE;
-
     /// Creates causes with one input.
     #[must_use]
     pub fn of(input: InputId) -> Self {
         Self::NONE.and(input)
-    }
-
-    /// Creates causes with one input.
-    #[deprecated(note = "renamed to `Causes::of`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn to(input: InputId) -> Self {
-        Self::of(input)
     }
 
     /// Returns the inputs in ascending order, without duplicates.

@@ -252,25 +252,3 @@ pub use status::{PeerStatus, ProgressState, Status, Timer};
 pub use testing::{Rule, RuleSet, edits};
 pub use testing::{Rules, Violation};
 pub use time::{Instant, Micros};
-
-/// The former name of [`Causes`].
-#[deprecated(note = "renamed to `Causes`")]
-#[doc(hidden)]
-pub type Due = Causes;
-
-/// The former name of [`ProgressState`]. A re-export, because variants cannot be imported through a type alias.
-#[doc(hidden)]
-pub use status::ProgressState as PeerPace;
-
-/// The former name of the module [`random`].
-#[deprecated(note = "renamed to `random`")]
-#[doc(hidden)]
-pub mod draw {
-    pub use crate::random::{mix, within};
-}
-
-#[deprecated(note = "renamed to `sort`")]
-#[doc(hidden)]
-pub mod few {
-    pub use crate::sort::sort_few;
-}

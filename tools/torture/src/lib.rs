@@ -36,16 +36,3 @@ pub use {
     redis::{Redis, Reply},
     rounds::{FaultStats, Plan, Report, TRANSPORTS, run},
 };
-
-/// The former name of [`STEP_TIMEOUT`].
-#[cfg(unix)]
-#[deprecated(note = "use `STEP_TIMEOUT`")]
-pub const LIMIT: std::time::Duration = STEP_TIMEOUT;
-/// The former name of [`Requirement`].
-#[cfg(unix)]
-#[deprecated(note = "use `Requirement`")]
-pub type Needs = Requirement;
-/// The former name of [`FaultStats`].
-#[cfg(unix)]
-#[deprecated(note = "use `FaultStats`")]
-pub type Row = FaultStats;

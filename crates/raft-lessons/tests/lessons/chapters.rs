@@ -182,16 +182,8 @@ fn every_released_address_opens_a_tour_stop() {
 }
 
 #[test]
-#[expect(deprecated, reason = "programs still use it")]
-fn deprecated_list_plays_the_released_tour_stops() {
-    let released = Vec::from_iter(include_str!("../released-stops.txt").lines());
-    for text in raft_lessons::CHAPTERS {
-        let chapter = Chapter::parse(text).expect("it is right");
-        let played = autoplay::play(&chapter, chapter.seed).expect("it plays");
-        assert_eq!(played.stops.len(), chapter.stops.len(), "{}", chapter.name);
-        for stop in &chapter.stops {
-            let address = format!("{}/{}", chapter.name, stop.name);
-            assert!(released.contains(&&address[..]), "{address} was not released");
-        }
-    }
+fn stored_chapter_of_the_first_tour_still_plays() {
+    let chapter = Chapter::parse(include_str!("../stored/leader.txt")).expect("it is right");
+    let played = autoplay::play(&chapter, chapter.seed).expect("it plays");
+    assert_eq!(played.stops.len(), chapter.stops.len());
 }

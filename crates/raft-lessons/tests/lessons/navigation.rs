@@ -5,7 +5,7 @@ use raft_lessons::{Chapter, Guide, Progress};
 use raft_sim::{Action, Instant, Micros, Observed, Run};
 
 fn started_lesson() -> (Guide, Run) {
-    let chapter = Chapter::parse(include_str!("../../first-tour/02-leader.txt")).expect("it is right");
+    let chapter = Chapter::parse(include_str!("../stored/leader.txt")).expect("it is right");
     let (mut guide, mut run) = Guide::new(chapter, None).expect("its settings are valid");
     guide.begin(&mut run).expect("it begins");
     (guide, run)

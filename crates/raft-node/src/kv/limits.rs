@@ -130,7 +130,7 @@ pub(super) fn work_error() -> Reply {
 #[test]
 fn growth_and_work_are_those_of_released_nodes() {
     use crate::kv::{COMMANDS, Value};
-    use raft::draw::mix;
+    use raft::random::mix;
 
     let released = COMMANDS
         .iter()

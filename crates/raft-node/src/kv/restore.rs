@@ -45,12 +45,12 @@ impl StateMachine for Renumbered {
 
 pub(super) fn renumber(options: &Options, mut store: KeyValue) -> (StartPoint, Renumbered) {
     // Two backups of one cluster differ in their index, even if they have the same keys.
-    let hash = raft::draw::mix(store.data.hash(), store.index);
+    let hash = raft::random::mix(store.data.hash(), store.index);
     let version = (store.index / RESTORE_INDEX_STEP)
         .saturating_add(1)
         .saturating_mul(RESTORE_INDEX_STEP)
         .saturating_add(
-            raft::draw::mix(hash, options.config.cluster.0.into()) % INDEX_OFFSET_COUNT * INDEX_OFFSET_STEP,
+            raft::random::mix(hash, options.config.cluster.0.into()) % INDEX_OFFSET_COUNT * INDEX_OFFSET_STEP,
         );
     store.index = version;
     // The keys expire by the old log's time, which may differ from the clocks.

@@ -108,8 +108,8 @@ impl TreeKey for Key {
 /// Returns a hash of a key with its value, version and expiry time.
 fn hash(key: &[u8], value: &[u8], version: u64, expires_ms: u64) -> u64 {
     let bytes = u64::from(crc32c::crc32c(key)) << 32 | u64::from(crc32c::crc32c(value));
-    let known = raft::draw::mix(bytes, version);
-    raft::draw::mix(known, expires_ms)
+    let known = raft::random::mix(bytes, version);
+    raft::random::mix(known, expires_ms)
 }
 
 /// Returns the position of a key in a scan, which is the same on every node and in every version of this
@@ -125,7 +125,7 @@ pub(super) fn stable_hash(bytes: &[u8]) -> u64 {
     let hash = bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
     });
-    raft::draw::mix(hash, 0)
+    raft::random::mix(hash, 0)
 }
 
 /// Takes keys in the order of [`Store::iter`] all at once, and sets the remaining ones in turn.
@@ -275,7 +275,7 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft::draw::mix;
+    use raft::random::mix;
     use std::collections::BTreeMap;
 
     /// Returns a key that may be inline or not, and its value.

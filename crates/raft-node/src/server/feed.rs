@@ -279,7 +279,7 @@ mod tests {
 
     /// Returns one or two changes, some of which are removals, empty, or too large to be packed.
     fn changes(index: u64) -> Vec<Change> {
-        let [key, value, count, ..] = raft::draw::mix(0, index).to_le_bytes().map(usize::from);
+        let [key, value, count, ..] = raft::random::mix(0, index).to_le_bytes().map(usize::from);
         let bytes = |count| index.to_le_bytes().repeat(count);
         let change = Change {
             index,

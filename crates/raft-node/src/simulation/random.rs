@@ -1,6 +1,6 @@
 //! Random numbers from a seed.
 
-use raft::draw::{mix, within};
+use raft::random::{mix, within};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

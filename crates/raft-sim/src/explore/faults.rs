@@ -377,25 +377,9 @@ impl FaultRun {
         &self.profile
     }
 
-    /// Former name of [`FaultRun::profile`].
-    #[deprecated(note = "renamed to `profile`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn dials(&self) -> &FaultProfile {
-        &self.profile
-    }
-
     /// Failures of this run. The run ends with the first one.
     #[must_use]
     pub fn failures(&self) -> &[Failure] {
-        &self.failures
-    }
-
-    /// Former name of [`FaultRun::failures`].
-    #[deprecated(note = "renamed to `failures`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn lapses(&self) -> &[Failure] {
         &self.failures
     }
 

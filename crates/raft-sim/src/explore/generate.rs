@@ -224,14 +224,6 @@ pub fn recording(number: u64) -> Recording {
 /// numbered from 0.
 pub const KEPT: u64 = 1_000;
 
-/// Former name of `reference_recording`.
-#[deprecated(note = "renamed to `reference_recording`")]
-#[doc(hidden)]
-#[must_use]
-pub fn kept(number: u64) -> Recording {
-    reference_recording(number)
-}
-
 /// Returns a recording whose fingerprint is stored. The first hundred come from [`recording`], the others
 /// from [`varied_recording`].
 #[must_use]

@@ -161,10 +161,6 @@ fn search(settings: &Settings) -> Vec<&'static Mutant> {
     all.filter(|mutant| mutant.is_off_in(settings)).collect()
 }
 
-/// Former name of [`RuleOwner`].
-#[doc(hidden)]
-pub use self::RuleOwner as Part;
-
 #[cfg(test)]
 mod tests {
     use super::*;

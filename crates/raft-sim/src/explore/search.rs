@@ -116,14 +116,6 @@ impl Search {
         self
     }
 
-    /// Former name of [`Search::with_profiles`].
-    #[deprecated(note = "renamed to `with_profiles`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_dials(self, profile: impl Fn(u64) -> FaultProfile + Send + Sync + 'static) -> Self {
-        self.with_profiles(profile)
-    }
-
     /// Number of fault runs tried so far.
     #[must_use]
     pub const fn tried(&self) -> u64 {
@@ -244,10 +236,6 @@ impl Search {
         }
     }
 }
-
-/// Former name of [`SearchProgress`].
-#[doc(hidden)]
-pub use self::SearchProgress as Step;
 
 #[cfg(test)]
 mod tests {

@@ -486,7 +486,3 @@ fn passes_with_all_rules(recording: &Recording) -> bool {
         replay.cluster().violations().next().is_none()
     })
 }
-
-/// Former name of [`ShrinkProgress`].
-#[doc(hidden)]
-pub use self::ShrinkProgress as Step;

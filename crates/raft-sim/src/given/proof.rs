@@ -77,20 +77,6 @@ pub fn prove_loss(table: &Table, node: NodeId, index: Index) -> Result<Run, NoPr
     lose(table, run, entry).ok_or(NoProof::Failed)
 }
 
-/// Like [`prove_election`], without the reason for `None`.
-#[deprecated(note = "use `prove_election`")]
-#[must_use]
-pub fn play_election(table: &Table, node: NodeId) -> Option<Run> {
-    prove_election(table, node).ok()
-}
-
-/// Like [`prove_loss`], without the reason for `None`.
-#[deprecated(note = "use `prove_loss`, which tells a safe entry from a failure")]
-#[must_use]
-pub fn play_loss(table: &Table, node: NodeId, index: Index) -> Option<Run> {
-    prove_loss(table, node, index).ok()
-}
-
 fn lose(table: &Table, mut run: Run, entry: LogId) -> Option<Run> {
     let nodes: Vec<_> = run.cluster().ids().collect();
     let without =

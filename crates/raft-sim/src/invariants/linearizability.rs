@@ -162,7 +162,3 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
     }
     verdict
 }
-
-/// Former name of [`LinearizabilityOutcome`].
-#[doc(hidden)]
-pub use self::LinearizabilityOutcome as Verdict;

@@ -10,7 +10,6 @@ mod extreme_values;
 mod fault_runs;
 mod figure_2;
 mod figure_2_faults;
-mod former_names;
 mod given;
 mod histories;
 mod invariants;

@@ -3,7 +3,7 @@
 use crate::features::metrics::content::is_time;
 use crate::i18n::{Text, grouped};
 use raft_lab::say;
-use raft_sim::measure::Kind;
+use raft_sim::metrics::Kind;
 
 pub const METRICS: Text = Text::new("Metrics", "Metriken");
 pub const P90: Text = Text::new("90% up to", "90 % bis");

@@ -66,7 +66,7 @@ impl Core {
         if identity.cluster == 0 {
             #[allow(clippy::cast_possible_truncation, reason = "the lower half is random enough")]
             let disk = self.own.disk as u64;
-            identity.cluster = raft::draw::mix(disk, began_ms).max(1);
+            identity.cluster = raft::random::mix(disk, began_ms).max(1);
         }
         identity
     }

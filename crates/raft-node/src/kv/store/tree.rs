@@ -375,7 +375,7 @@ mod tests {
     use super::*;
     use crate::kv::store::Interpolation;
     use crate::kv::store::hints::Hints;
-    use raft::draw::mix;
+    use raft::random::mix;
     use std::collections::BTreeMap;
     use std::ops::Range;
 

@@ -5,7 +5,7 @@ use crate::simulation::ledger::machine::Ledger;
 use crate::simulation::random::Random;
 use crate::simulation::{finding, report};
 use crate::{Answer, Node};
-use raft::draw::mix;
+use raft::random::mix;
 use raft::sessions::Request;
 use raft::{ClientId, Serial};
 use std::rc::Rc;

@@ -26,7 +26,7 @@ use crate::simulation::{finding, report};
 use crate::{Index, Node, NodeId};
 use history::History;
 use lifetimes::Deadlines;
-use raft::draw::mix;
+use raft::random::mix;
 use redis::Connection;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use crate::kv::Reply;
 use crate::simulation::{finding, report};
-use raft::draw::mix;
+use raft::random::mix;
 use std::io;
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream};

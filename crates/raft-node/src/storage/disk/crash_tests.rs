@@ -6,7 +6,7 @@ use crate::storage::disk::Segments;
 use crate::storage::disk::log::Sizes;
 use crate::storage::disk::simulated::SimulatedDirectory;
 use crate::storage::{Origin, Storage, StorageError};
-use raft::draw::mix;
+use raft::random::mix;
 use raft::{
     ClusterId, Configuration, Entries, EntriesBuilder, HardState, Index, LogId, NodeId, Payload, Snapshot,
     Term, Write, WriteId,

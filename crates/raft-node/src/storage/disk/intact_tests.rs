@@ -4,7 +4,7 @@ use crate::storage::disk::record::Record;
 use crate::storage::disk::simulated::SimulatedDirectory;
 use crate::storage::disk::{IntactPart, Segments};
 use crate::storage::{Origin, Storage};
-use raft::draw::mix;
+use raft::random::mix;
 use raft::{
     ClusterId, Configuration, Entries, EntriesBuilder, Index, LogId, NodeId, Payload, Snapshot, Term, Write,
     WriteId,

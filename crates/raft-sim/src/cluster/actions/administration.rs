@@ -279,14 +279,6 @@ impl Cluster {
         self.server(node).map(|server| server.disk.settings)
     }
 
-    /// Former name of `disk_settings`.
-    #[deprecated(note = "renamed to `disk_settings`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn disk_dials(&self, node: NodeId) -> Option<DiskSettings> {
-        self.disk_settings(node)
-    }
-
     /// Timeouts of a node.
     #[must_use]
     pub fn timing_of(&self, node: NodeId) -> Timing {

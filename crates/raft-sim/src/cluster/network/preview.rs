@@ -90,14 +90,6 @@ impl Cluster {
         }
         Some(follows)
     }
-
-    /// Former name of `preview`.
-    #[deprecated(note = "renamed to `preview`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn foresee(&self, name: MessageId, within: Micros) -> Option<Vec<Record>> {
-        self.preview(name, within)
-    }
 }
 
 #[cfg(test)]

@@ -81,14 +81,6 @@ impl FaultRun {
         }
     }
 
-    /// Former name of [`FaultRun::outcome`].
-    #[deprecated(note = "renamed to `outcome`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn verdict(&self) -> FaultRunOutcome {
-        self.outcome()
-    }
-
     /// Reads the new journal records: counts coverage marks, records failures, and causes the faults that
     /// react to events.
     pub(super) fn observe(&mut self) {

@@ -84,14 +84,6 @@ impl FaultRunSummary {
             FaultRunOutcome::Held
         }
     }
-
-    /// Former name of [`FaultRunSummary::outcome`].
-    #[deprecated(note = "renamed to `outcome`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn verdict(&self) -> FaultRunOutcome {
-        self.outcome()
-    }
 }
 
 #[cfg(test)]

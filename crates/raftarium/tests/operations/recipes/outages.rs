@@ -3,7 +3,7 @@
 use super::application::{Application, Counts};
 use super::{Client, Library, MACHINE, outage_count};
 use crate::{Cluster, STABLE_TIMEOUT, agent, redis};
-use raft_node::raft::draw::mix;
+use raft_node::raft::random::mix;
 use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
 use std::process::{Child, Command};

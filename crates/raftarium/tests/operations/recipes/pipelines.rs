@@ -3,7 +3,7 @@
 use super::outages::{Fault, Outage};
 use super::{Client, Library, MACHINE, outage_count};
 use crate::Cluster;
-use raft_node::raft::draw::mix;
+use raft_node::raft::random::mix;
 use std::thread;
 use std::time::Duration;
 
