@@ -137,7 +137,6 @@ enum Command {
     /// Merge the results of several `simulate --out` files.
     Merge(merge::Args),
     /// List the settings for random faults, such as how often nodes crash.
-    #[command(alias = "dials")]
     Settings,
     /// Simulate clusters with random faults until something happens, such as a split vote.
     Search(search::Args),

@@ -91,7 +91,7 @@ xflags::xflags! {
             optional --sync-ms n: u64
         }
         /// Replay etcd's published Raft tests.
-        cmd conformance peers {
+        cmd conformance {
             /// A directory with the layout of its repository.
             required dir: PathBuf
         }
@@ -119,17 +119,6 @@ xflags::xflags! {
     }
 }
 
-/// Former commands, and what replaces them.
-const REPLACED_COMMANDS: [(&str, &str); 4] = [
-    ("coverage", "cargo llvm-cov, as CONTRIBUTING.md shows"),
-    ("doctor", "cargo xtask test --only tools"),
-    ("house", "cargo xtask test --only house"),
-    (
-        "soak",
-        "cargo run --release --package raftarium -- simulate --seeds 0..20000 --time 10s",
-    ),
-];
-
 /// Returns `None` after it has printed help.
 pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<Option<XtaskCmd>> {
     let mut words = Vec::new();
@@ -137,16 +126,11 @@ pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<Option<Xt
         match word.split_once('=') {
             // xflags knows only `--port 80`.
             Some((flag, value)) if flag.starts_with("--") => words.extend([flag, value].map(str::to_owned)),
-            // A former name.
-            _ if word == "--all-browsers" => words.push("--all".to_owned()),
             _ => words.push(word),
         }
     }
     if words.first().is_none_or(|word| word == "help") {
         words = vec!["--help".to_owned()];
-    }
-    if let Some((name, replacement)) = REPLACED_COMMANDS.iter().find(|(name, _)| *name == words[0]) {
-        bail!("`cargo xtask {name}` is gone. Use {replacement}");
     }
     match Xtask::from_vec(words.iter().map(Into::into).collect()) {
         Ok(xtask) => Ok(Some(xtask.subcommand)),
@@ -195,12 +179,5 @@ mod tests {
         ] {
             assert!(parsed(line).is_err(), "{line}");
         }
-    }
-
-    #[test]
-    fn former_names_work_or_name_their_replacement() {
-        assert!(matches!(parsed("peers here"), Ok(XtaskCmd::Conformance(_))));
-        assert!(matches!(parsed("test --all-browsers"), Ok(XtaskCmd::Test(test)) if test.all));
-        assert!(parsed("soak --storms 5").is_err_and(|error| error.to_string().contains("simulate")));
     }
 }

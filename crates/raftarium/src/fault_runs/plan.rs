@@ -51,10 +51,10 @@ pub(crate) struct PlanArgs {
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
     time: Micros,
     /// Which faults occur, and how often.
-    #[arg(long, alias = "weather", value_enum, default_value_t = Profile::Swarm)]
+    #[arg(long, value_enum, default_value_t = Profile::Swarm)]
     profile: Profile,
     /// Change a setting in every run, for example crash=500. `raftarium settings` lists them.
-    #[arg(long = "set", alias = "dial", value_name = "NAME=N", value_parser = setting)]
+    #[arg(long = "set", value_name = "NAME=N", value_parser = setting)]
     settings: Vec<(String, u16)>,
     /// Number of nodes at the start [default: random].
     #[arg(long, value_name = "N", value_parser = number(1..=FaultProfile::NODES_MAX))]

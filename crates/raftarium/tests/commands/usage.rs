@@ -222,16 +222,10 @@ fn full_disk_is_reported_if_standard_output_is_a_file() {
     assert!(String::from_utf8_lossy(&ran.stderr).contains("cannot write to standard output"));
 }
 
-/// Scripts of users may still contain the old names.
+/// Stored results have these keys.
 #[test]
-fn old_names_of_options_and_commands_still_work() {
-    let run = |options: &str| raftarium(&format!("simulate --seeds 0..1 --time 1s --json {options}")).json();
-    let (old, new) = (
-        run("--weather calm --dial crash=500"),
-        run("--profile calm --set crash=500"),
-    );
-    assert_eq!(old["plan"], new["plan"]);
-    assert_eq!(old["plan"]["weather"], "calm");
-    assert_eq!(old["plan"]["dials"]["crash"], 500);
-    assert_eq!(raftarium("dials").out, raftarium("settings").out);
+fn plan_in_the_json_keeps_its_keys() {
+    let ran = raftarium("simulate --seeds 0..1 --time 1s --json --profile calm --set crash=500").json();
+    assert_eq!(ran["plan"]["weather"], "calm");
+    assert_eq!(ran["plan"]["dials"]["crash"], 500);
 }
