@@ -102,7 +102,7 @@ pub fn outside(bytes: &[u8]) {
 
 /// Fuzzes packed recordings, with and without a valid checksum.
 pub fn recording_bytes(bytes: &[u8]) {
-    let _ = Recording::from_file(bytes);
+    let _ = Saved::read(bytes);
     if let Ok(recording) = Recording::from_bytes(&with_checksum(bytes)) {
         assert_round_trip(&recording);
     }

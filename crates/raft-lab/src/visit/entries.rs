@@ -56,8 +56,8 @@ pub(super) enum Arrival {
     /// To an entry that differs only in what is on top of the place.
     SamePlace(Route),
     Stored(Route),
-    /// To a typed address or a link. An earlier release may have left its progress in the entry.
-    Address(String, Option<String>),
+    /// To a typed address or a link.
+    Address(String),
 }
 
 impl Entries {
@@ -65,16 +65,14 @@ impl Entries {
     pub(super) fn arrive(&mut self, (fragment, state): (String, Option<String>), host: &dyn Host) -> Arrival {
         let was_expected = self.back_until.take().is_some();
         self.seen = host.entry();
-        let Some(mut entry) = state.as_deref().and_then(Entry::read) else {
+        let Some(entry) = state.as_deref().and_then(Entry::read) else {
             self.current = Entry {
                 group: self.next_group(host),
                 ..Entry::default()
             };
             self.is_written = false;
-            return Arrival::Address(fragment, state);
+            return Arrival::Address(fragment);
         };
-        // An earlier release added entries in a frame.
-        entry.is_on_top &= !self.is_embedded;
         let (is_near, route) = (entry.group == self.current.group, entry.route.clone());
         (self.current, self.is_written) = (entry, is_near && was_expected);
         match (is_near, was_expected) {

@@ -110,7 +110,7 @@ impl Visit {
             host,
         };
         let is_bare =
-            matches!(&arrival, Arrival::Address(fragment, _) if ["", "opening"].contains(&&fragment[..]));
+            matches!(&arrival, Arrival::Address(fragment) if ["", "opening"].contains(&&fragment[..]));
         if let Some(text) = reopened {
             visit.reopen(text);
         } else if !start.has_params() && visit.runs.autosave.last.is_none() {
@@ -123,7 +123,7 @@ impl Visit {
             arrival = Arrival::Stored(Place::Opening.into());
         }
         // A link replaces the last visit's run, which stays among the recent ones.
-        if matches!(&arrival, Arrival::Address(fragment, _) if matches!(Place::parse(fragment), Some(Place::Link(_))))
+        if matches!(&arrival, Arrival::Address(fragment) if matches!(Place::parse(fragment), Some(Place::Link(_))))
         {
             visit.runs.autosave.last = None;
         }
@@ -163,11 +163,11 @@ impl Visit {
                 ..route
             }),
             Arrival::SamePlace(route) | Arrival::Stored(route) => self.go(route),
-            Arrival::Address(fragment, progress) => {
+            Arrival::Address(fragment) => {
                 let mut route = Route::parse(&fragment)
                     .map_err(|error| self.lab.show_error(error))
                     .unwrap_or_default();
-                (route.progress, route.slides) = (progress.unwrap_or_default(), self.layout.slides);
+                route.slides = self.layout.slides;
                 self.go(route);
             }
         }

@@ -21,7 +21,7 @@ pub(super) const SEPARATOR: char = '\u{1f}';
 
 /// Makes both directions from one list, so that a dialog that is missing from it is a compile error.
 macro_rules! overlay_numbers {
-    ($($number:literal $(| $former:literal)? => $name:ident $(($empty:expr))?,)*) => {
+    ($($number:literal => $name:ident $(($empty:expr))?,)*) => {
         const fn overlay_number(overlay: &Overlay) -> usize {
             match overlay {
                 $(Overlay::$name { .. } => $number,)*
@@ -30,16 +30,16 @@ macro_rules! overlay_numbers {
 
         const fn empty_overlay(number: usize) -> Option<Overlay> {
             match number {
-                $($number $(| $former)? => Some(Overlay::$name $(($empty))?),)*
+                $($number => Some(Overlay::$name $(($empty))?),)*
                 _ => None,
             }
         }
     };
 }
 
-// The number of each dialog in a stored route. 11 was a dialog that no longer exists.
+// The number of each dialog in a stored route.
 overlay_numbers! {
-    0 => Keys, 1 | 11 => Menu, 2 => Palette, 3 => Partition, 4 => Scenes, 5 => Share, 6 => Find, 7 => Members,
+    0 => Keys, 1 => Menu, 2 => Palette, 3 => Partition, 4 => Scenes, 5 => Share, 6 => Find, 7 => Members,
     8 => Branches, 9 => Recent, 10 => Recap, 12 => Glossary(None), 13 => Link(String::new()),
     14 => Embed(String::new()), 15 => LessonErrors(Vec::new()),
 }

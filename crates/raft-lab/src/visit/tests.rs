@@ -162,17 +162,6 @@ fn address_of_logs_is_read_as_it_was_written() {
 }
 
 #[test]
-fn answers_that_an_earlier_release_has_left_in_the_entry_are_kept() {
-    let mut tab = Tab::open("", "practice/2a");
-    tab.set_state("+-/");
-    tab.reload();
-    assert_eq!(
-        tab.visit.lab.modes().practice().unwrap().view().marks,
-        [true, false]
-    );
-}
-
-#[test]
 fn damaged_entry_opens_without_a_panic() {
     let mut tab = Tab::open("", "challenge/two-leaders");
     tab.change(|visit| visit.lab.toggle_link(NodeId(2), NodeId(3)));
@@ -262,14 +251,13 @@ fn tab_that_is_suspended_just_after_a_restore_has_not_crashed() {
 }
 
 #[test]
-fn dialogs_keep_their_released_numbers_in_an_entry() {
+fn dialogs_keep_their_numbers_in_an_entry() {
     let stored = |number: usize| format!("||||||{number}||").replace('|', "\u{1f}");
-    let names = "Keys Menu Palette Partition Scenes Share Find Members Branches Recent Recap Menu Glossary Link Embed \
-                 LessonErrors";
-    for (number, name) in names.split(' ').enumerate() {
+    let names = "Keys Menu Palette Partition Scenes Share Find Members Branches Recent Recap Glossary Link Embed LessonErrors";
+    for (number, name) in (0..=10).chain(12..).zip(names.split(' ')) {
         let route = Route::from_stored(&stored(number)).unwrap();
         assert!(format!("{:?}", route.overlay).starts_with(&format!("Some({name}")));
-        assert_eq!(route.to_stored(), stored(if name == "Menu" { 1 } else { number }));
+        assert_eq!(route.to_stored(), stored(number));
     }
 }
 

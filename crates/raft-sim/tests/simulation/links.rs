@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use raft_sim::link::Link;
-use raft_sim::{EventId, Recording};
+use raft_sim::{EventId, Recording, Saved};
 
 fn cases(cases: u32) -> ProptestConfig {
     ProptestConfig {
@@ -22,8 +22,8 @@ proptest! {
         let text = recording.to_json();
         let link = Link { recording: recording.clone(), event: event.map(EventId) };
         prop_assert_eq!(Recording::from_bytes(&bytes).unwrap(), recording.clone());
-        prop_assert_eq!(Recording::from_file(&bytes).unwrap(), recording.clone());
-        prop_assert_eq!(Recording::from_file(text.as_bytes()).unwrap(), recording);
+        prop_assert_eq!(Saved::read(&bytes).unwrap().recording, recording.clone());
+        prop_assert_eq!(Saved::read(text.as_bytes()).unwrap().recording, recording);
         prop_assert_eq!(Recording::from_bytes(&bytes).unwrap().to_json(), text);
         prop_assert_eq!(Link::from_fragment(&link.to_fragment().unwrap()).unwrap(), link);
     }
@@ -61,7 +61,7 @@ proptest! {
     #[test]
     fn reading_a_recording_from_arbitrary_bytes_does_not_panic(bytes in prop::collection::vec(any::<u8>(), 0..400)) {
         let _ = Recording::from_bytes(&bytes);
-        let _ = Recording::from_file(&bytes);
+        let _ = Saved::read(&bytes);
         let _ = Link::from_fragment(&String::from_utf8_lossy(&bytes));
     }
 

@@ -13,7 +13,7 @@
 //! end. A position is encoded as the time since the previous position, followed by the number of events
 //! handled at that instant. If the time is the same, only the additional events are counted.
 
-use super::{Recording, ReplayError, Saved, Stamp, Stamped, malformed};
+use super::{Recording, ReplayError, Stamp, Stamped, malformed};
 use crate::action::Action;
 use crate::encoding::{PackError, Packer, Unpacker};
 use crate::fingerprint::Fingerprint;
@@ -85,14 +85,6 @@ impl Recording {
     /// are not a recording.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, ReplayError> {
         Self::from_bytes_within(bytes, Self::UNPACKED_MAX)
-    }
-
-    /// Reads a recording from a file: packed bytes, or text with JSON or a link.
-    ///
-    /// # Errors
-    /// See [`Saved::from_file`].
-    pub fn from_file(file: &[u8]) -> Result<Self, ReplayError> {
-        Saved::from_file(file).map(|saved| saved.recording)
     }
 
     /// Like [`Recording::from_bytes`], but with a limit of `most` bytes for the inflated data and the
@@ -222,6 +214,7 @@ fn unpack_stamp(from: &mut Unpacker<'_>, before: Stamp) -> Result<Stamp, PackErr
 mod tests {
     use super::*;
     use crate::explore::generate;
+    use crate::{FileError, Saved};
     use crate::{Micros, Run};
 
     /// Packs any data as if it were a recording. `length` is the declared size of the inflated data.
@@ -349,8 +342,8 @@ mod tests {
             Err(ReplayError::TooLarge { .. })
         ));
         assert!(matches!(
-            Recording::from_file(&long),
-            Err(ReplayError::TooLarge { .. })
+            Saved::read(&long),
+            Err(FileError::Recording(ReplayError::TooLarge { .. }))
         ));
     }
 
@@ -358,10 +351,10 @@ mod tests {
     fn recording_file_may_contain_json_or_packed_bytes() {
         let recording = generate::recording(5);
         let text = format!("\n  {}\n", recording.to_json());
-        assert_eq!(Recording::from_file(text.as_bytes()).unwrap(), recording);
-        assert_eq!(Recording::from_file(&recording.to_bytes()).unwrap(), recording);
+        assert_eq!(Saved::read(text.as_bytes()).unwrap().recording, recording);
+        assert_eq!(Saved::read(&recording.to_bytes()).unwrap().recording, recording);
         for nothing in [&b""[..], b" ", b"[]", b"\x89PNG\r\n", b"{", b"{\xff}"] {
-            assert!(Recording::from_file(nothing).is_err(), "{nothing:?}");
+            assert!(Saved::read(nothing).is_err(), "{nothing:?}");
         }
     }
 

@@ -29,15 +29,6 @@ pub enum FileError {
     Recording(#[from] ReplayError),
 }
 
-impl From<FileError> for ReplayError {
-    fn from(error: FileError) -> Self {
-        match error {
-            FileError::Recording(error) | FileError::Link(LinkError::Recording(error)) => error,
-            other => Self::Malformed(other.to_string()),
-        }
-    }
-}
-
 /// Maximum number of characters that an error quotes from the first line of a file.
 const QUOTED_CHARS_MAX: usize = 40;
 
@@ -68,14 +59,6 @@ impl Saved {
                 _ => Err(error.into()),
             },
         }
-    }
-
-    /// Like [`Saved::read`], but returns errors as [`ReplayError`].
-    ///
-    /// # Errors
-    /// Returns an error if the file is not a valid recording or link.
-    pub fn from_file(file: &[u8]) -> Result<Self, ReplayError> {
-        Ok(Self::read(file)?)
     }
 
     fn from_text(text: &str) -> Result<Self, FileError> {

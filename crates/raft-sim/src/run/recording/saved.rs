@@ -141,13 +141,13 @@ mod tests {
         };
         let text = saved.to_json();
         assert_eq!(Saved::from_json(&text).unwrap(), saved);
-        assert_eq!(Saved::from_file(text.as_bytes()).unwrap(), saved);
+        assert_eq!(Saved::read(text.as_bytes()).unwrap(), saved);
         assert_eq!(Recording::from_json(&text).unwrap(), recording);
         // Older files do not have an event.
         let old = recording.to_json();
         assert!(!old.contains("\"event\""));
         assert_eq!(Saved::from_json(&old).unwrap().event, None);
-        assert_eq!(Saved::from_file(&recording.to_bytes()).unwrap().event, None);
+        assert_eq!(Saved::read(&recording.to_bytes()).unwrap().event, None);
     }
 
     #[test]
