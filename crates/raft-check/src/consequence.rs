@@ -49,7 +49,7 @@ impl Risk {
 pub(crate) fn add(finding: &mut Finding, risk: Option<Risk>) {
     let Some(card) = finding.rule.card.as_ref().and_then(|name| CARDS.get(name)) else {
         finding.consequence = risk.map(|risk| risk.sentence().to_owned());
-        finding.outline.risk.clone_from(&finding.consequence);
+        (finding.trace.iter_mut()).for_each(|trace| trace.risk.clone_from(&finding.consequence));
         return;
     };
     // Many mistakes fail the same exam, so the card need not show that of the program.
@@ -59,15 +59,24 @@ pub(crate) fn add(finding: &mut Finding, risk: Option<Risk>) {
     ));
 }
 
+/// Returns the consequence, unless it names a card.
+pub(crate) fn risk(finding: &Finding) -> Option<String> {
+    let has_card = (finding.rule.card.as_ref()).is_some_and(|name| CARDS.get(name).is_some());
+    finding.consequence.clone().filter(|_| !has_card)
+}
+
 /// A finding that cannot tell must blame no message, and name no harm.
 pub(crate) fn withdraw(finding: &mut Finding) {
-    finding.outline.risk = None;
-    (finding.outline.panels.iter_mut()).for_each(|panel| panel.is_mishandled = false);
-    hide_card(finding);
+    finding.consequence = None;
+    if let Some(trace) = &mut finding.trace {
+        trace.risk = None;
+        trace.card = None;
+        (trace.panels.iter_mut()).for_each(|panel| panel.is_mishandled = false);
+    }
 }
 
 /// A card gives the cause away, as a hint does.
 pub(crate) fn hide_card(finding: &mut Finding) {
-    finding.consequence.clone_from(&finding.outline.risk);
+    finding.consequence = risk(finding);
     finding.trace.iter_mut().for_each(|trace| trace.card = None);
 }

@@ -1,7 +1,6 @@
 //! The result of a check.
 
 use raft_tape::Trace;
-use raft_tape::trace::Outline;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -89,14 +88,9 @@ pub struct Finding {
     pub consequence: Option<String>,
     /// The messages that prove it: a request or an event, and the answer if there is one.
     pub messages: Vec<(String, String)>,
+    /// The sentences of its panels call the nodes A to E.
     #[serde(skip)]
     pub trace: Option<Trace>,
-    /// The node and the index of the entry that the reason names, for the trace's last step.
-    #[serde(skip)]
-    pub named_entry: Option<(usize, u32)>,
-    /// The panels of the trace. Their sentences call the nodes A to E.
-    #[serde(skip)]
-    pub outline: Outline,
 }
 
 impl Finding {
@@ -109,8 +103,6 @@ impl Finding {
             consequence: None,
             messages: Vec::new(),
             trace: None,
-            named_entry: None,
-            outline: Outline::default(),
         }
     }
 }

@@ -203,13 +203,9 @@ impl Evidence<'_> {
             Some(Endpoint::Node(node)) => Some(node),
             _ => None,
         };
-        finding.named_entry = accused.zip(all.index.and_then(|index| u32::try_from(index).ok()));
         finding.messages = all.lines();
         let steps = &all.shown[all.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
         let moments = logs::moments(&all, steps);
-        // The finding's own field is released. The file gets the value with the rest of the outline.
-        finding.outline.named_entry = finding.named_entry;
-        finding.outline.panels = all.panels(steps, &moments, &finding.reason);
         finding.trace = Some(Trace {
             exam: finding.rule.name.clone(),
             title: finding.rule.title.clone(),
@@ -218,6 +214,9 @@ impl Evidence<'_> {
             reason: finding.reason.clone(),
             hint: finding.hint.clone(),
             is_exam: self.is_exam,
+            named_entry: accused.zip(all.index.and_then(|index| u32::try_from(index).ok())),
+            panels: all.panels(steps, &moments, &finding.reason),
+            risk: crate::consequence::risk(&finding),
             steps: all.steps(steps, moments),
             ..Trace::default()
         });

@@ -22,6 +22,18 @@ pub struct Trace {
     /// Only the first node is the user's program. Otherwise, all are.
     pub is_exam: bool,
     pub steps: Vec<Step>,
+    /// What the program calls each node. Without these, the texts have letters.
+    #[serde(default)]
+    pub node_ids: Vec<String>,
+    /// The row and the index of the entry that the reason names.
+    #[serde(default)]
+    pub named_entry: Option<(usize, u32)>,
+    /// The steps that are worth a picture.
+    #[serde(default)]
+    pub panels: Vec<Panel>,
+    /// What the mistake puts at risk, if the trace has no card.
+    #[serde(default)]
+    pub risk: Option<String>,
 }
 
 /// A message, and the logs after it.
@@ -74,6 +86,10 @@ impl Default for Trace {
             hint: None,
             is_exam: false,
             steps: Vec::new(),
+            node_ids: Vec::new(),
+            named_entry: None,
+            panels: Vec::new(),
+            risk: None,
         }
     }
 }
@@ -102,26 +118,9 @@ impl Trace {
     }
 }
 
-/// The optional fields that a file has next to those of its [`Trace`]. They tell it as a few panels.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-#[non_exhaustive]
-pub struct Outline {
-    /// What the program calls each node. Without these, the texts have letters.
-    pub node_ids: Vec<String>,
-    /// The row and the index of the entry that the reason names.
-    pub named_entry: Option<(usize, u32)>,
-    pub panels: Vec<Panel>,
-    /// Our Raft fails this exam if it has the mistake of the trace's card. Only earlier versions set and show it.
-    pub has_same_mistake: bool,
-    /// What the mistake puts at risk, if the trace has no card.
-    pub risk: Option<String>,
-}
-
 /// A step that is worth a picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Panel {
     /// Its position in [`Trace::steps`].
     pub step: usize,

@@ -107,14 +107,14 @@ impl App {
                 strip.view(page, remark.unwrap_or_default(), &link.callback(Msg::Strip))
             }
             FullPage::Trace => {
-                let (trace, outline) = &**self.panels.trace.as_ref()?;
+                let trace = self.panels.trace.as_deref()?;
                 let card = gallery::single(
                     page,
                     &self.visit.cards,
                     trace.card.as_deref(),
                     &link.callback(Msg::Gallery),
                 );
-                trace::view::page(trace, outline, card, page.onleave())
+                trace::view::page(trace, card, page.onleave())
             }
         })
     }

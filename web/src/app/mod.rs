@@ -58,7 +58,7 @@ use raft_lab::modes::presentation::{self, Section};
 use raft_lab::visit::Visit;
 use raft_lab::visit::host::{File, Timer};
 use raft_lab::visit::start::Start;
-use raft_tape::trace::{Outline, Trace};
+use raft_tape::trace::Trace;
 use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -149,7 +149,7 @@ struct Panels {
     logs: Editor,
     rules: RulesPanel,
     strip: StripPage,
-    trace: Option<Rc<(Trace, Outline)>>,
+    trace: Option<Rc<Trace>>,
     narrator: Narrator,
     search: Search,
     menu: Menu,

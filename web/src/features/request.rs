@@ -10,7 +10,7 @@ use raft_lab::story::why::Question;
 use raft_lab::visit::route::Route;
 use raft_sim::edits::RuleName;
 use raft_sim::{Action, EventId, NodeId, Recording};
-use raft_tape::trace::{Outline, Trace};
+use raft_tape::trace::Trace;
 use std::rc::Rc;
 use web_sys::Blob;
 
@@ -71,7 +71,7 @@ pub enum Request {
     /// Replace the run with a recording, at this event.
     OpenRun(Box<Recording>, Option<EventId>),
     OpenIncident(Vec<u8>),
-    OpenTrace(Rc<(Trace, Outline)>),
+    OpenTrace(Rc<Trace>),
     /// Copy a link to the run on the stage, whatever else is in sight.
     CopyRunLink,
     /// Show a confirmation that disappears after a few seconds.

@@ -54,10 +54,10 @@ pub(crate) fn false_panels(core: &Core, findings: &[Finding], may_forget: bool) 
     for finding in findings {
         let Some(trace) = &finding.trace else { continue };
         let is_known = |panel: &Panel| states.contains_key(&canonical(&trace.steps[panel.step].json));
-        if !trace.steps.is_empty() && !finding.outline.panels.iter().any(is_known) {
+        if !trace.steps.is_empty() && !trace.panels.iter().any(is_known) {
             wrong.push(format!("{}: no panel can be compared with the core", trace.exam));
         }
-        for panel in &finding.outline.panels {
+        for panel in &trace.panels {
             let step = &trace.steps[panel.step];
             let own = panel.votes.iter().filter(|(voter, _)| *voter == 0 && !may_forget);
             let votes: Vec<_> = own.map(|(_, candidate)| *candidate).collect();
@@ -152,7 +152,7 @@ fn mishandled_message_is_the_cause_and_not_where_the_bug_shows() {
             "B sends you entry 1, as the leader of term 2. That message arrives late. You accept that.",
         ),
     ] {
-        let panels = finding(switch, exam).outline.panels;
+        let panels = finding(switch, exam).trace.unwrap().panels;
         let framed: Vec<_> = panels.iter().map(|panel| panel.is_mishandled).collect();
         assert_eq!(
             (&panels[1].says[..], &framed[..]),
@@ -184,7 +184,7 @@ fn crash_at_the_point_of_an_exam_keeps_its_hint() {
 
 #[test]
 fn votes_are_drawn_only_where_they_matter() {
-    let votes = |switch, exam| finding(switch, exam).outline.panels.pop().unwrap().votes;
+    let votes = |switch, exam| finding(switch, exam).trace.unwrap().panels.pop().unwrap().votes;
     assert_eq!(
         votes("one_vote_per_term", "one-vote"),
         [(0, 1), (0, 2), (1, 1), (2, 2)]
@@ -269,7 +269,8 @@ fn every_alarm_for_the_switch_of_a_card_leads_to_a_card_and_has_true_panels() {
 #[test]
 fn read_of_a_leader_that_is_cut_off_follows_a_lost_message() {
     let panels = finding("reads_ask_a_majority", "stale-leader-read")
-        .outline
+        .trace
+        .unwrap()
         .panels;
     let labels = Vec::from_iter(panels.iter().map(|panel| &panel.label.as_ref().unwrap().1));
     assert_eq!(labels, ["sends heartbeat (lost)", "gets a read", "answers"]);

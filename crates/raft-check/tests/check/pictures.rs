@@ -136,7 +136,12 @@ fn snapshot_is_drawn_with_the_entries_that_were_wrongly_kept() {
         [&texts(&rows[2])[..], &texts(&rows[1])[1..]].concat()
     );
     assert_eq!(terms(&rows[0]), "3 2");
-    assert_eq!(finding.named_entry, Some((0, 2)), "{}", finding.reason);
+    assert_eq!(
+        finding.trace.as_ref().unwrap().named_entry,
+        Some((0, 2)),
+        "{}",
+        finding.reason
+    );
 }
 
 #[test]
@@ -149,7 +154,7 @@ fn named_entry_of_a_cluster_run_is_in_the_log_of_the_accused_node() {
     let finding = findings
         .find(|finding| finding.rule.title.starts_with("Leader Completeness"))
         .unwrap();
-    let (node, index) = finding.named_entry.unwrap();
+    let (node, index) = finding.trace.as_ref().unwrap().named_entry.unwrap();
     let last = finding.trace.as_ref().unwrap().steps.last().unwrap();
     let (_, term) = intact_entries(&last.rows[node])
         .find(|(at, _)| *at == index)

@@ -4,7 +4,7 @@ use super::logs::{Cell, Logs, Row};
 use super::{Panel, texts};
 use crate::format::shortened;
 use raft_sim::{EntryText, EntryView, EventId, Index, Instant, LogId, NodeId, Term, letter};
-use raft_tape::trace::{self, Outline, Trace};
+use raft_tape::trace::{self, Trace};
 
 /// Limits for what a file may ask for.
 const PANELS_MAX: usize = 3;
@@ -15,9 +15,9 @@ const LABEL_CHARS_MAX: usize = 40;
 const YOU: &str = "you";
 
 /// A trace without panels of its own gets its last steps.
-pub fn panels(trace: &Trace, outline: &Outline) -> Vec<Panel> {
-    let names: Vec<_> = (0..5).map(|row| name(trace, outline, row)).collect();
-    let mut told = outline.panels.clone();
+pub fn panels(trace: &Trace) -> Vec<Panel> {
+    let names: Vec<_> = (0..5).map(|row| name(trace, row)).collect();
+    let mut told = trace.panels.clone();
     if told.is_empty() {
         let last = trace.steps.len().saturating_sub(PANELS_MAX)..trace.steps.len();
         told.extend(last.map(|step| {
@@ -37,7 +37,7 @@ pub fn panels(trace: &Trace, outline: &Outline) -> Vec<Panel> {
             .min(first.saturating_add(COLUMNS_MAX - 1));
     let panel = |(position, own): (usize, &trace::Panel)| {
         let step = &trace.steps[own.step];
-        let named = outline.named_entry.filter(|_| position + 1 == told.len());
+        let named = trace.named_entry.filter(|_| position + 1 == told.len());
         let term = step.rows.iter().map(|row| row.term).max().unwrap_or(0);
         let is_sender = |row| own.label.as_ref().is_some_and(|(sender, _)| *sender == row);
         let row = |(number, row): (usize, &trace::Row)| Row {
@@ -60,7 +60,7 @@ pub fn panels(trace: &Trace, outline: &Outline) -> Vec<Panel> {
             term: term.into(),
             says: own.says.clone(),
             // An omission has no message.
-            why: if own.label.is_some() || outline.panels.is_empty() {
+            why: if own.label.is_some() || trace.panels.is_empty() {
                 step.text.clone()
             } else {
                 String::new()
@@ -86,8 +86,8 @@ fn node(row: usize) -> NodeId {
     NodeId(u32::try_from(row).unwrap_or(u32::MAX).saturating_add(1))
 }
 
-fn name(trace: &Trace, outline: &Outline, row: usize) -> String {
-    match outline.node_ids.get(row) {
+fn name(trace: &Trace, row: usize) -> String {
+    match trace.node_ids.get(row) {
         _ if trace.is_exam && row == 0 => YOU.to_owned(),
         Some(id) => shortened(id, NAME_CHARS_MAX),
         None => letter(node(row)).to_string(),
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn outline_that_points_outside_its_trace_is_cut_to_it() {
+    fn panel_that_points_outside_its_trace_is_cut_to_it() {
         let cell = |index| trace::Cell {
             index,
             term: None,
@@ -158,19 +158,19 @@ mod tests {
             stderr: Vec::new(),
             rows: vec![row],
         };
-        let trace = Trace {
-            steps: vec![step],
-            ..Trace::default()
+        let panel = |step| trace::Panel {
+            step,
+            receiver: Some(usize::MAX),
+            votes: vec![(0, 99)],
+            label: Some((0, "x".repeat(1_000))),
+            ..trace::Panel::default()
         };
-        let mut outline = Outline::default();
-        outline.node_ids = vec!["n".repeat(1_000)];
-        for step in [9, 0, 0, 0, 0] {
-            let mut panel = trace::Panel::default();
-            (panel.step, panel.receiver, panel.votes) = (step, Some(usize::MAX), vec![(0, 99)]);
-            panel.label = Some((0, "x".repeat(1_000)));
-            outline.panels.push(panel);
-        }
-        let panels = panels(&trace, &outline);
+        let panels = panels(&Trace {
+            steps: vec![step],
+            node_ids: vec!["n".repeat(1_000)],
+            panels: [9, 0, 0, 0, 0].map(panel).into(),
+            ..Trace::default()
+        });
         let (logs, row) = (&panels[0].logs, &panels[0].logs.rows[0]);
         assert_eq!((panels.len(), logs.columns.len(), row.cells.len()), (3, 12, 1));
         assert_eq!(

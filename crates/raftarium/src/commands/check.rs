@@ -13,8 +13,6 @@ use crate::{CommonOptions, Outcome};
 use course::Course;
 use names::Names;
 use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
-use raft_tape::Trace;
-use raft_tape::trace::Outline;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -202,15 +200,6 @@ fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
     Ok(report?)
 }
 
-/// A trace with the optional fields from which the page draws its strip.
-#[derive(serde::Serialize)]
-struct TraceFile<'a> {
-    #[serde(flatten)]
-    trace: &'a Trace,
-    #[serde(flatten)]
-    outline: &'a Outline,
-}
-
 /// Returns the file of each exam that has a trace, and the first error.
 fn save_traces(report: &Report, names: &Names, directory: &Path) -> (report::Traces, Option<String>) {
     let (mut files, mut first_error) = (report::Traces::new(), None);
@@ -221,11 +210,7 @@ fn save_traces(report: &Report, names: &Names, directory: &Path) -> (report::Tra
             .components()
             .skip_while(|part| *part == std::path::Component::CurDir)
             .collect();
-        let file = TraceFile {
-            trace,
-            outline: &exam.outline,
-        };
-        let bytes = serde_json::to_vec(&file).unwrap_or_default();
+        let bytes = serde_json::to_vec(trace).unwrap_or_default();
         match std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, bytes)) {
             Ok(()) => drop(files.insert(trace.exam.clone(), path.display().to_string())),
             Err(error) => drop(first_error.get_or_insert(format!(

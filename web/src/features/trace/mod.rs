@@ -5,7 +5,7 @@ pub mod view;
 
 use crate::browser::storage;
 use crate::features::request::Request;
-use raft_tape::trace::{Outline, Trace};
+use raft_tape::trace::Trace;
 use std::rc::Rc;
 
 /// Returns the request that shows a trace file.
@@ -23,13 +23,12 @@ pub fn open(bytes: &[u8]) -> Result<Request, String> {
 }
 
 /// Returns the trace that was open before a reload.
-pub fn restore() -> Option<Rc<(Trace, Outline)>> {
+pub fn restore() -> Option<Rc<Trace>> {
     read(&storage::trace()?)
 }
 
-fn read(text: &str) -> Option<Rc<(Trace, Outline)>> {
+fn read(text: &str) -> Option<Rc<Trace>> {
     let json = js_sys::JSON::parse(text.trim_start_matches('\u{feff}')).ok()?;
-    let outline = serde_wasm_bindgen::from_value(json.clone()).ok()?;
     let trace = serde_wasm_bindgen::from_value::<Trace>(json).ok()?;
-    trace.is_valid().then(|| Rc::new((trace, outline)))
+    trace.is_valid().then(|| Rc::new(trace))
 }

@@ -4,10 +4,10 @@ use crate::features::trace::texts;
 use crate::stage::board::panel::view::Panels;
 use crate::ui::cards_page::CardsPage;
 use raft_lab::strip::trace::panels;
-use raft_tape::trace::{Outline, Step, Trace};
+use raft_tape::trace::{Step, Trace};
 use yew::prelude::*;
 
-pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callback<()>) -> Html {
+pub fn page(trace: &Trace, card: Option<Html>, onclose: Callback<()>) -> Html {
     let (mut says, mut stderr) = (String::new(), String::new());
     for line in trace.reason.lines() {
         match line.strip_prefix(Trace::STDERR_INDENT) {
@@ -15,7 +15,7 @@ pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callb
             None => says += &format!("{} ", line.replace(Trace::STDERR_HEADING, "").trim()),
         }
     }
-    let panels = panels(trace, outline);
+    let panels = panels(trace);
     let has_logs = (panels.iter().flat_map(|panel| &panel.logs.rows)).any(|row| !row.cells.is_empty());
     html! {
         <CardsPage name="trace" title={format!("{} ({})", trace.title, trace.section)} {says} {onclose}>
@@ -26,11 +26,11 @@ pub fn page(trace: &Trace, outline: &Outline, card: Option<Html>, onclose: Callb
                         <p class="trace-key">{ texts::KEY.now() }</p>
                     }
                     { remark(texts::LIKELY_CAUSE.now(), trace.hint.as_ref()) }
-                    { remark(texts::WHY_IT_MATTERS.now(), outline.risk.as_ref()) }
+                    { remark(texts::WHY_IT_MATTERS.now(), trace.risk.as_ref()) }
                     if !stderr.is_empty() {
                         { fold(texts::LAST_STDERR.now().into(), code(stderr)) }
                     }
-                    { fold(texts::all_messages(trace.steps.len(), outline.node_ids.first().filter(|_| trace.is_exam)), trace.steps.iter().map(message).collect()) }
+                    { fold(texts::all_messages(trace.steps.len(), trace.node_ids.first().filter(|_| trace.is_exam)), trace.steps.iter().map(message).collect()) }
                 </div>
                 if let Some(card) = card {
                     <section><h3>{ texts::WHAT_RULE_PREVENTS.now() }</h3>{ card }</section>

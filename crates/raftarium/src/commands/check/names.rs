@@ -69,12 +69,11 @@ impl Names {
                 *answer = format!("{}:{text}", self.in_route(from));
             }
         }
-        finding.outline.node_ids.clone_from(&self.ids);
-        let is_cluster = finding.trace.as_ref().is_some_and(|trace| !trace.is_exam);
-        for panel in &mut finding.outline.panels {
-            panel.says = self.in_text(&panel.says, is_cluster);
-        }
         if let Some(trace) = &mut finding.trace {
+            trace.node_ids.clone_from(&self.ids);
+            for panel in &mut trace.panels {
+                panel.says = self.in_text(&panel.says, !trace.is_exam);
+            }
             trace.hint.iter_mut().chain([&mut trace.reason]).for_each(in_text);
             for step in &mut trace.steps {
                 step.route = self.in_route(&step.route);
