@@ -126,7 +126,7 @@ fn missing_nodes(guide: &Guide, run: &Run) -> Vec<NodeRef> {
         Look::Logs | Look::Messages(_) | Look::Client | Look::Timers => Vec::new(),
     });
     let all = all.chain(stop.loops.iter().flat_map(|one| &one.members));
-    let all = all.chain(stop.notes().iter().flat_map(|note| &note.nodes));
+    let all = all.chain(stop.notes.iter().flat_map(|note| &note.nodes));
     all.filter(|node_ref| names.find(node_ref, run.cluster()).is_err())
         .cloned()
         .collect()

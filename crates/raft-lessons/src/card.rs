@@ -28,6 +28,8 @@ pub struct Card {
     pub loss: Note,
     /// Why the rule exists.
     pub why: Caption,
+    /// The questions that `why` answers.
+    pub faq: Vec<Caption>,
     /// Why a search for other runs would find none. The page no longer shows it.
     pub no_search_reason: Option<Caption>,
     /// The heading of the group that begins with this card.

@@ -8,6 +8,7 @@ use crate::chapter::Caption;
 use crate::condition::Condition;
 use crate::faults::Faults;
 use crate::parse;
+use crate::start::Start;
 use raft_sim::{Action, Settings};
 pub use referee::{Foul, JudgeError, Referee, Verdict};
 
@@ -20,10 +21,16 @@ pub struct Challenge {
     pub title: Caption,
     /// Tells the player what to achieve.
     pub task: Caption,
+    /// What the challenge teaches, to be shown once it is solved.
+    pub learned: Option<Caption>,
+    /// The questions that `learned` answers, or else the task.
+    pub faq: Vec<Caption>,
     /// The settings of the simulated cluster.
     pub settings: Settings,
     /// The seed for the random numbers of the run.
     pub seed: u64,
+    /// The logs and the Raft with which the run begins.
+    pub start: Start,
     /// The slowdown of the cluster compared to real time: 50 for a speed of 1/50.
     pub slowness: u32,
     /// The player can act once this condition is true. Until then, the referee runs the cluster. With `None`,
@@ -135,12 +142,6 @@ impl Challenge {
     /// All errors in the file, each with its line and a suggested correction.
     pub fn parse(text: &str) -> Result<Self, Faults> {
         parse::challenge(text)
-    }
-
-    /// Returns what the challenge teaches, to be shown once it is solved.
-    #[must_use]
-    pub fn learned(&self) -> Option<&Caption> {
-        self.task.extras.as_ref()?.learned.as_ref()
     }
 
     /// Returns the cost of an action in moves. Splitting the network costs one move for each pair of nodes

@@ -3,10 +3,10 @@
 use crate::action::LessonAction;
 use crate::board::{Detail, Note};
 use crate::condition::Condition;
-use crate::extras::{Claim, Extras, Preparation};
 use crate::look::Look;
 use crate::node_ref::NodeRef;
 use crate::sign::Sign;
+use crate::start::Start;
 use raft_sim::story::Language;
 use raft_sim::{Recording, Settings};
 
@@ -19,10 +19,14 @@ pub struct Chapter {
     pub title: Caption,
     /// A summary in one sentence.
     pub summary: Caption,
+    /// The questions that the summary answers, as a learner would ask them.
+    pub faq: Vec<Caption>,
     /// The settings of the simulated cluster.
     pub settings: Settings,
     /// The seed for the random numbers of the run.
     pub seed: u64,
+    /// The logs and the Raft with which the run begins.
+    pub start: Start,
     /// A recorded run to replay in this chapter, if any.
     pub recording: Option<Recording>,
     /// The slowdown of the cluster compared to real time: 50 for a speed of 1/50.
@@ -32,7 +36,7 @@ pub struct Chapter {
 }
 
 /// A tour stop, which is a step of a chapter: a caption, actions, and the condition that completes it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stop {
     /// The name in links, unique within the chapter.
     pub name: String,
@@ -40,6 +44,13 @@ pub struct Stop {
     pub line: usize,
     /// The text that the page shows until the `wait` condition is true.
     pub caption: Caption,
+    /// The questions that the caption answers, as a learner would ask them.
+    pub faq: Vec<Caption>,
+    /// What the caption claims about the cluster. [`autoplay`](crate::autoplay) checks it.
+    pub claims: Vec<Claim>,
+    /// Whether this tour stop replaces the run by a new one, which begins as the chapter did.
+    pub starts_over: bool,
+    pub(crate) preparations: Vec<Preparation>,
     /// Names that `call` lines give to nodes, such as `old` for the current leader. The nodes are chosen
     /// before the first action of this tour stop runs.
     pub called: Vec<(String, NodeRef)>,
@@ -56,12 +67,34 @@ pub struct Stop {
     /// Outlines around groups of nodes, at most [`Stop::LOOPS_MAX`]. The first one is drawn solid, the others
     /// dashed.
     pub loops: Vec<Loop>,
+    /// The notes that the log board shows when this tour stop has ended.
+    pub notes: Vec<Note>,
+    /// The details that the page draws.
+    pub details: Vec<Detail>,
+    /// The signs that the page leaves out, including those that earlier tour stops have hidden.
+    pub hidden: Vec<Sign>,
     /// The slowdown during this tour stop, if it differs from the chapter's.
     pub slowness: Option<u32>,
     /// A question about what will happen at this tour stop.
     pub predict: Option<Prediction>,
     /// A task that a person solves by acting on the cluster.
     pub exercise: Option<Exercise>,
+}
+
+/// A `prepare` line, which happens at once, before its tour stop is shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Preparation {
+    Act(LessonAction),
+    Wait(Condition),
+}
+
+/// What the sentence of a tour stop says about the cluster: an `always` or `finally` line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Claim {
+    /// What must be true.
+    pub condition: Condition,
+    /// Whether it must be true at every moment of the tour stop, or only at its end.
+    pub is_always: bool,
 }
 
 /// An outline around a group of nodes, such as a majority.
@@ -101,9 +134,6 @@ pub struct Exercise {
 pub struct Caption {
     english: String,
     german: Option<String>,
-    /// What belongs to the text's stop or lesson. It is here because programs construct those, so they cannot
-    /// gain a field.
-    pub(crate) extras: Option<Box<Extras>>,
 }
 
 /// A part of a caption.
@@ -125,46 +155,6 @@ impl Stop {
     pub const LOOPS_MAX: usize = 3;
     /// Maximum number of notes at a tour stop. The log board has two lines for those that do not fit in a row.
     pub const NOTES_MAX: usize = 2;
-
-    /// Returns the notes that the log board shows when this tour stop has ended.
-    #[must_use]
-    pub fn notes(&self) -> &[Note] {
-        self.caption.extras.as_ref().map_or(&[], |extras| &extras.notes)
-    }
-
-    /// Returns the details that the page draws during this tour stop.
-    #[must_use]
-    pub fn details(&self) -> &[Detail] {
-        self.caption.extras.as_ref().map_or(&[], |extras| &extras.details)
-    }
-
-    /// Returns the signs that the page leaves out during this tour stop.
-    #[must_use]
-    pub fn hidden(&self) -> &[Sign] {
-        self.caption.extras.as_ref().map_or(&[], |extras| &extras.hidden)
-    }
-
-    /// Returns what the caption claims about the cluster. [`autoplay`](crate::autoplay) checks it.
-    #[must_use]
-    pub fn claims(&self) -> &[Claim] {
-        self.caption.extras.as_ref().map_or(&[], |extras| &extras.claims)
-    }
-
-    /// Returns whether this tour stop replaces the run by a new one, which begins as the chapter did.
-    #[must_use]
-    pub fn starts_over(&self) -> bool {
-        self.caption
-            .extras
-            .as_ref()
-            .is_some_and(|extras| extras.starts_over)
-    }
-
-    pub(crate) fn preparations(&self) -> &[Preparation] {
-        self.caption
-            .extras
-            .as_ref()
-            .map_or(&[], |extras| &extras.preparations)
-    }
 
     /// Returns the text to show. Pass `true` as `done` if the `wait` condition is already true.
     #[must_use]
@@ -221,7 +211,7 @@ impl Caption {
     pub fn english(text: impl Into<String>) -> Self {
         Self {
             english: text.into(),
-            ..Self::default()
+            german: None,
         }
     }
 
@@ -230,12 +220,6 @@ impl Caption {
             Language::English => self.english = text,
             Language::German => self.german = Some(text),
         }
-    }
-
-    /// Returns the questions that this text answers, as a learner would ask them: the `faq` lines.
-    #[must_use]
-    pub fn faq(&self) -> &[Self] {
-        self.extras.as_ref().map_or(&[], |extras| &extras.faq)
     }
 
     /// Returns whether the text exists in this language.

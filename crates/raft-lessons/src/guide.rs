@@ -7,9 +7,9 @@
 
 use crate::action::LessonAction;
 use crate::chapter::{Chapter, Stop};
+use crate::chapter::{Claim, Preparation};
 use crate::condition::Condition;
 use crate::event::LessonEvent;
-use crate::extras::{Claim, Preparation};
 use crate::node_ref::{NoSuchNode, NodeNames};
 use crate::start::chapter_run;
 use raft_sim::{ActError, Action, EventId, Instant, Micros, Observed, Place, Recording, Run, SettingsError};
@@ -213,7 +213,7 @@ impl Guide {
         let (current_stop, has_ended) = (self.current_stop()?, self.progress() == Progress::Done);
         let mut claims = self
             .stop()
-            .claims()
+            .claims
             .iter()
             .filter(|claim| claim.is_always || has_ended);
         claims.find(|claim| {
@@ -302,7 +302,7 @@ impl Guide {
             return Ok(true);
         }
         self.started.truncate(self.current);
-        let entered = if self.stop().starts_over() {
+        let entered = if self.stop().starts_over {
             self.start_over(run)
         } else {
             self.enter(run)
@@ -437,7 +437,7 @@ impl Guide {
             None => NodeNames::default(),
         };
         let stop = self.stop().clone();
-        self.prepare(run, stop.preparations(), &names)?;
+        self.prepare(run, &stop.preparations, &names)?;
         let since = event_and_time(run);
         for (name, node_ref) in &stop.called {
             let node = names

@@ -23,7 +23,6 @@ mod challenge;
 mod chapter;
 mod condition;
 mod event;
-mod extras;
 mod faults;
 mod glossary;
 mod guide;
@@ -40,9 +39,8 @@ pub use action::LessonAction;
 pub use board::{Detail, Note};
 pub use card::{Card, DisabledRule};
 pub use challenge::{Challenge, Foul, JudgeError, Kind, Referee, Verdict};
-pub use chapter::{Caption, Chapter, Exercise, Loop, Piece, Prediction, Stop};
+pub use chapter::{Caption, Chapter, Claim, Exercise, Loop, Piece, Prediction, Stop};
 pub use condition::{Condition, ConditionPart};
-pub use extras::Claim;
 pub use faults::{Fault, Faults};
 pub use glossary::{GLOSSARY, Word};
 pub use guide::{Guide, GuideError, Progress};
@@ -51,6 +49,7 @@ pub use link::{LessonLink, LessonLinkError};
 pub use look::{Family, Look};
 pub use node_ref::{NoSuchNode, NodeNames, NodeRef};
 pub use sign::Sign;
+pub use start::Start;
 pub use tour::{CORE_CHAPTERS, TOUR, tour_successor};
 
 /// Runs the examples in the README as tests.

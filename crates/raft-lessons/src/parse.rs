@@ -7,7 +7,6 @@ mod board;
 mod card;
 mod challenge;
 mod condition;
-mod extras;
 mod faq;
 mod header;
 mod lines;
@@ -15,6 +14,7 @@ mod logs;
 mod look;
 mod loops;
 mod node_state;
+mod scene;
 mod suggest;
 mod words;
 
@@ -138,17 +138,7 @@ impl Reader {
         let mut stop = Stop {
             name: first.value.clone(),
             line: first.number,
-            caption: Caption::default(),
-            called: Vec::new(),
-            deeds: Vec::new(),
-            wait: None,
-            done: None,
-            look: Vec::new(),
-            zoom: Vec::new(),
-            loops: Vec::new(),
-            slowness: None,
-            predict: None,
-            exercise: None,
+            ..Stop::default()
         };
         let mut exercise = Draft::default();
         let mut answers: Vec<(Caption, Option<Condition>)> = Vec::new();
@@ -195,16 +185,15 @@ impl Reader {
                     }
                 }
                 "note" | "draw" => {
-                    let extras = stop.caption.extras.get_or_insert_default();
-                    if let Err(what) = board::read(line, extras, &self.called, nodes) {
+                    if let Err(what) = board::read(line, &mut stop, &self.called, nodes) {
                         self.fault(number, what);
                     }
                 }
                 "hide" | "reveal" | "prepare" | "always" | "finally" => {
-                    self.read_extra(line, stop.caption.extras.get_or_insert_default(), nodes);
+                    self.read_scene(line, &mut stop, nodes);
                 }
                 "faq" => {
-                    if let Err(what) = faq::read(line, &mut stop.caption) {
+                    if let Err(what) = faq::read(line, &mut stop.faq) {
                         self.fault(number, what);
                     }
                 }
@@ -249,13 +238,7 @@ impl Reader {
                 format!("stop \"{}\" has no caption: add a line `say: ...`", stop.name),
             );
         }
-        if !self.hidden.is_empty() {
-            stop.caption
-                .extras
-                .get_or_insert_default()
-                .hidden
-                .clone_from(&self.hidden);
-        }
+        stop.hidden.clone_from(&self.hidden);
         stop.predict = self.prediction(question, answers);
         stop.exercise = self.exercise(exercise, first.number);
         if stop.exercise.is_some() && stop.wait.is_some() {

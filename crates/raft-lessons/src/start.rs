@@ -1,29 +1,36 @@
 //! Creates the run with which a lesson begins.
 
-use crate::chapter::{Caption, Chapter};
+use crate::chapter::Chapter;
 use raft_sim::given::Table;
 use raft_sim::{Action, Run, Settings, SettingsError};
 
-/// `about` is the lesson's summary or task, which carries its logs and the choice of figure 2.
-pub(crate) fn new_run(settings: &Settings, seed: u64, about: &Caption) -> Result<Run, SettingsError> {
-    let extras = about.extras.as_ref();
-    let table = extras.and_then(|extras| extras.logs.as_ref());
-    let settings = table.map_or_else(|| settings.clone(), |table| table.adapt(settings.clone()));
-    let mut run = Run::new(settings, seed)?;
-    let choice = extras
-        .filter(|extras| extras.is_figure_2_only)
-        .map(|_| Action::Figure2Only);
-    for action in table.map(Table::action).into_iter().chain(choice) {
-        let started = run.act(action);
-        assert!(started.is_ok(), "the cluster is new, and fits the table");
+/// What a lesson's run begins with, besides its settings.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Start {
+    /// The logs that the nodes have.
+    pub logs: Option<Table>,
+    /// Whether the nodes run figure 2 only.
+    pub is_figure_2_only: bool,
+}
+
+impl Start {
+    pub(crate) fn run(&self, settings: &Settings, seed: u64) -> Result<Run, SettingsError> {
+        let table = self.logs.as_ref();
+        let settings = table.map_or_else(|| settings.clone(), |table| table.adapt(settings.clone()));
+        let mut run = Run::new(settings, seed)?;
+        let choice = self.is_figure_2_only.then_some(Action::Figure2Only);
+        for action in table.map(Table::action).into_iter().chain(choice) {
+            let started = run.act(action);
+            assert!(started.is_ok(), "the cluster is new, and fits the table");
+        }
+        Ok(run)
     }
-    Ok(run)
 }
 
 pub(crate) fn chapter_run(chapter: &Chapter, seed: u64) -> Result<Run, SettingsError> {
     // `Run::open` does not fail here, because the parser has already opened the same recording.
     match chapter.recording.as_ref().map(Run::open) {
         Some(Ok(run)) => Ok(run),
-        _ => new_run(&chapter.settings, seed, &chapter.summary),
+        _ => chapter.start.run(&chapter.settings, seed),
     }
 }

@@ -127,7 +127,7 @@ impl State {
 /// Returns the caption of a lesson, and its open question or exercise, or the result of a challenge.
 fn lesson_texts(lab: &Lab, panel: &LessonState) -> Option<(String, String)> {
     if let Some(game) = lab.modes().challenge() {
-        let learned = game.challenge().learned().filter(|_| game.is_solved());
+        let learned = game.challenge().learned.as_ref().filter(|_| game.is_solved());
         let says = learned.unwrap_or(&game.challenge().task);
         return Some((says.plain(language()), panel.result.clone()));
     }

@@ -128,7 +128,7 @@ pub fn topics(cards: &[Card]) -> Vec<Topic> {
         let (address, chapter) = (format!("gallery/{}", card.name), &card.chapter);
         let mut sentences = sentences(&address, "/", chapter);
         let end = format!("{address}/{}", chapter.stops.last().map_or("", |stop| &stop.name));
-        sentences.insert(1, caption_at(&end, &card.why));
+        sentences.insert(1, caption_at(&end, &card.why, &card.faq));
         sentences.push(at(&address, sentence(card.off.says(language()))));
         let keywords = format!("{} {}", card.name, card.breaks.map_or("", i18n::invariant_name));
         topics.push(Topic::new(
@@ -180,9 +180,13 @@ fn of_chapter(address: &str, separator: &str, chapter: Chapter) -> Topic {
 
 fn of_challenge(address: &str, challenge: Challenge) -> Topic {
     // What it teaches may give the solution away, so it is shown only if it answers questions.
-    let learned = challenge.learned().filter(|learned| !learned.faq().is_empty());
-    let texts = std::iter::once(&challenge.task).chain(learned);
-    let sentences = texts.map(|text| caption_at(address, text)).collect();
+    let sentences = match challenge.learned.as_ref().filter(|_| !challenge.faq.is_empty()) {
+        Some(learned) => vec![
+            caption_at(address, &challenge.task, &[]),
+            caption_at(address, learned, &challenge.faq),
+        ],
+        None => vec![caption_at(address, &challenge.task, &challenge.faq)],
+    };
     let title = challenge.title.plain(language());
     Topic::new(Command::Challenges, address, title, challenge.name, sentences)
 }
@@ -195,8 +199,8 @@ fn at(address: &str, text: String) -> Sentence {
     }
 }
 
-fn caption_at(address: &str, caption: &Caption) -> Sentence {
-    let questions = caption.faq().iter().map(|question| question.plain(language()));
+fn caption_at(address: &str, caption: &Caption, faq: &[Caption]) -> Sentence {
+    let questions = faq.iter().map(|question| question.plain(language()));
     Sentence {
         questions: questions.collect(),
         ..at(address, caption.plain(language()))
@@ -205,15 +209,14 @@ fn caption_at(address: &str, caption: &Caption) -> Sentence {
 
 /// The address of a stop is that of its chapter, the separator, and its name.
 fn sentences(address: &str, separator: &str, chapter: &Chapter) -> Vec<Sentence> {
-    let mut sentences = vec![caption_at(address, &chapter.summary)];
+    let mut sentences = vec![caption_at(address, &chapter.summary, &chapter.faq)];
     for stop in &chapter.stops {
         let question = stop.predict.as_ref().map(|prediction| &prediction.question);
         let task = stop.exercise.as_ref().map(|exercise| &exercise.task);
-        for caption in [Some(&stop.caption), stop.done.as_ref(), question, task]
-            .into_iter()
-            .flatten()
-        {
-            sentences.push(caption_at(&format!("{address}{separator}{}", stop.name), caption));
+        let address = format!("{address}{separator}{}", stop.name);
+        sentences.push(caption_at(&address, &stop.caption, &stop.faq));
+        for caption in [stop.done.as_ref(), question, task].into_iter().flatten() {
+            sentences.push(caption_at(&address, caption, &[]));
         }
     }
     sentences

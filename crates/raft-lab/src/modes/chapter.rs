@@ -154,7 +154,7 @@ impl OpenChapter {
         };
         match has_moved {
             Ok(true) => {
-                if self.guide.stop().starts_over() {
+                if self.guide.stop().starts_over {
                     parts.history.mark_new_run();
                 }
                 self.begin_step(parts);
@@ -167,7 +167,7 @@ impl OpenChapter {
 
     /// Plays the previous step again. Its sentence would not be true of a picture that stands at its beginning.
     fn go_back(&mut self, parts: &mut Parts) {
-        if self.guide.stop().starts_over() {
+        if self.guide.stop().starts_over {
             parts.history.mark_new_run();
         }
         self.guide.previous(parts.history.run_mut());

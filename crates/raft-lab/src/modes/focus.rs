@@ -173,12 +173,12 @@ impl Focus {
         // A note describes the end of the step. Earlier, it would be wrong or give an answer away.
         if guide.progress() == Progress::Done {
             focus.notes = stop
-                .notes()
+                .notes
                 .iter()
                 .filter_map(|note| Note::of(note, find))
                 .collect();
         }
-        let draws = |detail| stop.details().contains(&detail);
+        let draws = |detail| stop.details.contains(&detail);
         focus.disks = draws(Detail::Disks);
         focus.votes = draws(Detail::Votes);
         focus.sessions = draws(Detail::Sessions);
@@ -186,7 +186,7 @@ impl Focus {
         focus.progress = draws(Detail::Progress);
         focus.next_index = draws(Detail::NextIndex);
         focus.values = draws(Detail::Values);
-        focus.hidden = stop.hidden().to_vec();
+        focus.hidden = stop.hidden.clone();
         let mut caption_text = guide
             .chapter()
             .stops

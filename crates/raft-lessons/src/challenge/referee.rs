@@ -91,7 +91,7 @@ impl Referee {
     /// # Errors
     /// The challenge cannot start.
     pub fn open(challenge: Challenge) -> Result<(Self, Run), Unplayable> {
-        let mut run = crate::start::new_run(&challenge.settings, challenge.seed, &challenge.task)?;
+        let mut run = challenge.start.run(&challenge.settings, challenge.seed)?;
         if let Some(after) = &challenge.after {
             until(&mut run, after, OPENING_EVENTS_MAX)?;
         }

@@ -7,27 +7,26 @@ use super::suggest;
 use super::words::Words;
 use crate::board::{Detail, Note};
 use crate::chapter::{Caption, Stop};
-use crate::extras::Extras;
 use raft_sim::story::Language;
 
-/// Adds a `note` or `draw` line to `board`. A `note de` line translates the last note.
+/// Adds a `note` or `draw` line to a stop. A `note de` line translates the last note.
 pub(super) fn read(
     line: &Line<'_>,
-    board: &mut Extras,
+    stop: &mut Stop,
     node_names: &[String],
     nodes: u32,
 ) -> Result<(), String> {
     match (line.key, line.language) {
         ("draw", _) => {
             for word in line.value.split_whitespace() {
-                board.details.push(detail(word)?);
+                stop.details.push(detail(word)?);
             }
         }
-        (_, None) if board.notes.len() == Stop::NOTES_MAX => {
+        (_, None) if stop.notes.len() == Stop::NOTES_MAX => {
             return Err(format!("a stop has at most {} notes", Stop::NOTES_MAX));
         }
-        (_, None) => board.notes.push(note(&line.value, node_names, nodes)?),
-        (_, Some("de")) => match board.notes.last_mut() {
+        (_, None) => stop.notes.push(note(&line.value, node_names, nodes)?),
+        (_, Some("de")) => match stop.notes.last_mut() {
             Some(last) if line.value.is_empty() || last.text.has(Language::German) => {
                 return Err("a note has one German text: `note de: zwei Kopien`".into());
             }
@@ -90,13 +89,13 @@ mod tests {
     fn notes_and_details_are_parsed() {
         let stop =
             check("note: new | 2 | leader\nnote de: neu\nnote: all | A B\ndraw: disks checks").unwrap();
-        let [entry, logs] = stop.notes() else {
-            panic!("{:?}", stop.notes())
+        let [entry, logs] = &stop.notes[..] else {
+            panic!("{:?}", stop.notes)
         };
         assert_eq!(entry.text.plain(Language::German), "neu");
         assert_eq!((entry.index, &entry.nodes[..]), (Some(2), &[NodeRef::Leader][..]));
         assert_eq!((logs.index, logs.nodes.len()), (None, 2));
-        assert_eq!(stop.details(), [Detail::Disks, Detail::Checks]);
+        assert_eq!(stop.details, [Detail::Disks, Detail::Checks]);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use super::lines::{Line, lines};
 use super::words::Words;
-use super::{Reader, action, board, condition, faq, header};
+use super::{Reader, action, board, condition, header};
 use crate::board::Note;
 use crate::card::script::{Script, ScriptLine};
 use crate::card::{Card, DisabledRule};
@@ -66,9 +66,6 @@ impl Reader {
                 self.fault(line.number, what);
             }
         }
-        if let Some(why) = &mut draft.why {
-            faq::move_all(&mut chapter.summary, why);
-        }
         let bet = chapter.stops.iter().rposition(|stop| stop.predict.is_some());
         Ok(Card {
             name: chapter.name.clone(),
@@ -77,6 +74,7 @@ impl Reader {
             bet: bet.ok_or("`ask: What happens?`")?,
             loss: draft.loss.ok_or("`loss: x=5 is lost`")?,
             why: draft.why.ok_or("`why: What the rule is for.`")?,
+            faq: std::mem::take(&mut chapter.faq),
             no_search_reason: draft.no_search_reason,
             topic: draft.topic,
             report: draft.report,

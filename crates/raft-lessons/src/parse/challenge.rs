@@ -2,7 +2,7 @@
 
 use super::lines::{Line, lines};
 use super::words::Words;
-use super::{action, condition, faq, header, suggest};
+use super::{action, condition, header, suggest};
 use crate::action::LessonAction;
 use crate::challenge::{Challenge, Kind};
 use crate::chapter::Caption;
@@ -29,7 +29,7 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
     let lines = lines(text, &mut faults);
     let is_head = |line: &Line<'_>| HEADER_KEYS.contains(&line.key);
     let (head, own): (Vec<_>, Vec<_>) = lines.into_iter().partition(is_head);
-    let mut chapter = header::read(&header::CHALLENGE, &head, &mut faults);
+    let chapter = header::read(&header::CHALLENGE, &head, &mut faults);
     let mut draft = Draft::default();
     for line in &own {
         if let Err(what) = draft.take(line, chapter.settings.nodes) {
@@ -51,15 +51,14 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
             });
         }
     }
-    if let Some(mut learned) = draft.learned {
-        faq::move_all(&mut chapter.summary, &mut learned);
-        chapter.summary.extras.get_or_insert_default().learned = Some(learned);
-    }
     match draft.goal {
         Some(goal) if faults.is_empty() => Ok(Challenge {
             name: chapter.name,
             title: chapter.title,
             task: chapter.summary,
+            learned: draft.learned,
+            faq: chapter.faq,
+            start: chapter.start,
             settings: chapter.settings,
             seed: chapter.seed,
             slowness: chapter.slowness,

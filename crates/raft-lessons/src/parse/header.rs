@@ -5,6 +5,7 @@ use super::words::Words;
 use super::{faq, suggest};
 use crate::chapter::{Caption, Chapter};
 use crate::faults::Fault;
+use crate::start::Start;
 use raft_sim::link::Link;
 use raft_sim::mutants::{Mutant, off_in};
 use raft_sim::story::Language;
@@ -87,6 +88,8 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
         name: String::new(),
         title: Caption::default(),
         summary: Caption::default(),
+        faq: Vec::new(),
+        start: Start::default(),
         settings: Settings {
             pre_vote: false,
             check_quorum: false,
@@ -179,7 +182,7 @@ fn take(format: &Format, line: &Line<'_>, chapter: &mut Chapter) -> Result<(), S
         }
         "title" => text(&mut chapter.title, line)?,
         about if about == format.about => text(&mut chapter.summary, line)?,
-        "faq" => faq::read(line, &mut chapter.summary)?,
+        "faq" => faq::read(line, &mut chapter.faq)?,
         "nodes" => {
             chapter.settings.nodes = value
                 .parse()
@@ -212,7 +215,7 @@ fn take(format: &Format, line: &Line<'_>, chapter: &mut Chapter) -> Result<(), S
         "cluster" => {
             for part in value.split(',') {
                 if is_figure_2(part) {
-                    chapter.summary.extras.get_or_insert_default().is_figure_2_only = true;
+                    chapter.start.is_figure_2_only = true;
                 } else {
                     cluster(part.trim(), &mut chapter.settings)?;
                 }

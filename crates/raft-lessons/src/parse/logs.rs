@@ -59,6 +59,6 @@ pub(super) fn read(header: &[Line<'_>], chapter: &mut Chapter) -> Result<(), Fau
         fault(row, error.cause(Language::English))
     })?;
     chapter.settings = table.adapt(chapter.settings.clone());
-    chapter.summary.extras.get_or_insert_default().logs = Some(table);
+    chapter.start.logs = Some(table);
     Ok(())
 }

@@ -58,7 +58,8 @@ fn every_challenge_can_be_solved_in_its_stated_number_of_moves() {
 fn every_challenge_says_what_it_teaches_in_both_languages() {
     for challenge in challenges() {
         let learned = challenge
-            .learned()
+            .learned
+            .as_ref()
             .unwrap_or_else(|| panic!("{}", challenge.name));
         for language in [Language::English, Language::German] {
             assert!(

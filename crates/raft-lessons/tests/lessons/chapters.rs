@@ -65,7 +65,7 @@ fn every_chapter_takes_less_than_eight_minutes() {
         let mut from = 0;
         let mut animation_time = 0;
         for (stop, at) in chapter.stops.iter().zip(&played.stops) {
-            if stop.starts_over() {
+            if stop.starts_over {
                 from = 0;
             }
             animation_time += (at.0 - from) * u64::from(stop.slowness.unwrap_or(chapter.slowness));
@@ -138,7 +138,7 @@ fn texts(chapter: &Chapter) -> Vec<(String, &Caption, [usize; 2])> {
                 .map(|one| (name.clone(), &one.text, LOOP_CHARS_MAX)),
         );
         texts.extend(
-            stop.notes()
+            stop.notes
                 .iter()
                 .map(|note| (name.clone(), &note.text, LOOP_CHARS_MAX)),
         );

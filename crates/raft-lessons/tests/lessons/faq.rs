@@ -6,9 +6,8 @@ use raft_sim::story::Language;
 const HEAD: &str = "chapter: a\ntitle: A\nsummary: A.\n";
 const CHALLENGE: &str = "challenge: a\ntitle: A\ntask: A.\nfaq: Why?\nallowed: stop\ngoal: C leads\npar: 1\n";
 
-fn questions(answer: &Caption, language: Language) -> Vec<String> {
-    let questions = answer.faq().iter();
-    questions.map(|question| question.plain(language)).collect()
+fn questions(faq: &[Caption], language: Language) -> Vec<String> {
+    faq.iter().map(|question| question.plain(language)).collect()
 }
 
 #[test]
@@ -16,23 +15,17 @@ fn question_belongs_to_the_caption_of_its_stop_or_else_to_the_summary() {
     let stops = "stop: one\nfaq: Who?\nsay: One.\nFAQ: When?\nfaq de: Wann?\nstop: two\nsay: Two.";
     let chapter = Chapter::parse(&format!("{HEAD}faq: Why?\n{stops}")).unwrap();
     let [one, two] = &chapter.stops[..] else { panic!() };
-    assert_eq!(questions(&chapter.summary, Language::English), ["Why?"]);
-    assert_eq!(questions(&one.caption, Language::English), ["Who?", "When?"]);
-    assert_eq!(questions(&one.caption, Language::German), ["Who?", "Wann?"]);
+    assert_eq!(questions(&chapter.faq, Language::English), ["Why?"]);
+    assert_eq!(questions(&one.faq, Language::English), ["Who?", "When?"]);
+    assert_eq!(questions(&one.faq, Language::German), ["Who?", "Wann?"]);
     assert_eq!(one.predict, None);
-    assert_eq!(two.caption.faq(), []);
+    assert_eq!(two.faq, []);
 }
 
 #[test]
-fn question_of_a_challenge_belongs_to_what_it_teaches_or_else_to_its_task() {
+fn challenge_has_questions_too() {
     let challenge = Challenge::parse(CHALLENGE).unwrap();
-    assert_eq!(questions(&challenge.task, Language::English), ["Why?"]);
-    let challenge = Challenge::parse(&format!("{CHALLENGE}learned: Because.")).unwrap();
-    assert_eq!(challenge.task.faq(), []);
-    assert_eq!(
-        questions(challenge.learned().unwrap(), Language::English),
-        ["Why?"]
-    );
+    assert_eq!(questions(&challenge.faq, Language::English), ["Why?"]);
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn each_sentence_claims_something_about_all_that_it_names() {
     for (name, stop) in stops(&chapters()) {
         // While a question waits, the end of its tour stop is not on the screen.
         let claims = stop
-            .claims()
+            .claims
             .iter()
             .filter(|claim| claim.is_always || stop.predict.is_none());
         let claims: String = claims
@@ -123,7 +123,7 @@ fn only_a_press_replaces_a_sentence_and_none_depends_on_how_an_exercise_was_solv
     for (_, chapter) in chapters() {
         for (number, stop) in (1..).zip(&chapter.stops) {
             assert!(stop.done.is_none(), "{}", stop.name);
-            let is_continued = chapter.stops.get(number).is_some_and(|next| !next.starts_over());
+            let is_continued = chapter.stops.get(number).is_some_and(|next| !next.starts_over);
             assert!(stop.exercise.is_none() || !is_continued, "{}", stop.name);
         }
     }
@@ -156,7 +156,7 @@ fn core_tour_shows_a_sign_first_in_the_step_that_names_it() {
         (Sign::Comparisons, "refuses"),
     ] {
         let mut core = stops(&chapters[..CORE_CHAPTERS]);
-        let (name, first) = core.find(|(_, stop)| !stop.hidden().contains(&sign)).expect(word);
+        let (name, first) = core.find(|(_, stop)| !stop.hidden.contains(&sign)).expect(word);
         assert!(
             first.caption.plain(Language::English).contains(word),
             "{sign:?} in {name}"
@@ -243,7 +243,7 @@ fn sentence_that_explains_an_event_claims_its_cause() {
         let explains = words(&text)
             .iter()
             .any(|word| ["so", "because", "when"].contains(word));
-        let mut conditions = stop.claims().iter().map(|claim| &claim.condition);
+        let mut conditions = stop.claims.iter().map(|claim| &claim.condition);
         if explains
             && !conditions
                 .any(|one| one.to_string().contains(" because ") || one.parts().iter().any(is_absence))

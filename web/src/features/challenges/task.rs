@@ -26,7 +26,7 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
     };
     let (referee, challenge, run) = (game.referee(), game.challenge(), page.lab.run());
     let is_solved = game.is_solved();
-    let learned = challenge.learned().filter(|_| is_solved);
+    let learned = challenge.learned.as_ref().filter(|_| is_solved);
     let is_playing = !is_solved && !game.is_demo();
     let allowed = challenge.allowed.iter().map(|kind| match kind {
         Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), texts::CUT_COST_NOTE),

@@ -105,8 +105,8 @@ fn every_sentence_is_true_for_as_long_as_it_is_shown() {
             let case = format!("{}/{}", card.name, stop.name);
             assert_eq!(guide(&lab).current(), number, "{case}");
             assert!(stop.done.is_none(), "{case} replaces its sentence");
-            assert!(!stop.claims().is_empty(), "{case} claims nothing");
-            let has_always = stop.claims().iter().any(|claim| claim.is_always);
+            assert!(!stop.claims.is_empty(), "{case} claims nothing");
+            let has_always = stop.claims.iter().any(|claim| claim.is_always);
             assert!(number < card.bet || has_always, "{case} has no `always`");
             let mut first = None;
             watch(&mut lab, |lab| {
@@ -168,7 +168,7 @@ fn copies_are_counted_only_in_steps_about_a_write_or_a_commit() {
     let counts = |card: &Rc<Card>, step| !opened(card, step).focus().hides(Sign::Counts);
     for card in cards() {
         for (step, stop) in card.chapter.stops.iter().enumerate() {
-            let notes = stop.notes().iter().map(|note| &note.text);
+            let notes = stop.notes.iter().map(|note| &note.text);
             let texts: String = notes
                 .chain([&stop.caption])
                 .map(|text| text.plain(Language::English))
@@ -266,10 +266,7 @@ fn every_card_has_five_to_eight_steps_one_or_two_bets_and_short_texts_in_both_la
         assert!((1..=2).contains(&bets.clone().count()), "{}", card.name);
         let says = stops.iter().map(|stop| &stop.caption);
         let asks = bets.flat_map(|bet| bet.answers.iter().map(|(text, _)| text).chain([&bet.question]));
-        let notes = stops
-            .iter()
-            .flat_map(raft_lessons::Stop::notes)
-            .map(|note| &note.text);
+        let notes = stops.iter().flat_map(|stop| &stop.notes).map(|note| &note.text);
         for text in says
             .chain(notes)
             .chain(asks)

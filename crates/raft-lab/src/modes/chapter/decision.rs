@@ -138,7 +138,7 @@ impl Decision {
             Kind::Wins | Kind::Votes | Kind::RefusesVote | Kind::StepsDown | Kind::AdoptsTerm => Sign::Roles,
             _ => Sign::Logs,
         };
-        stop.hidden().contains(&sign)
+        stop.hidden.contains(&sign)
     }
 }
 

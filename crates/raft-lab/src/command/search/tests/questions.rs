@@ -260,13 +260,13 @@ fn for_each_listed_question(mut check: impl FnMut(&Caption, &Caption)) {
     let mut answers = Vec::from_iter(
         chapters
             .flat_map(|chapter| chapter.stops)
-            .map(|stop| stop.caption),
+            .map(|stop| (stop.faq, stop.caption)),
     );
-    answers.extend(cards().iter().map(|card| card.why.clone()));
+    answers.extend(cards().iter().map(|card| (card.faq.clone(), card.why.clone())));
     let challenges = (0..CHALLENGES.len()).filter_map(challenge::built_in);
-    answers.extend(challenges.filter_map(|challenge| challenge.learned().cloned()));
-    for answer in &answers {
-        for question in answer.faq() {
+    answers.extend(challenges.filter_map(|challenge| Some((challenge.faq, challenge.learned?))));
+    for (faq, answer) in &answers {
+        for question in faq {
             check(question, answer);
         }
     }
@@ -274,7 +274,7 @@ fn for_each_listed_question(mut check: impl FnMut(&Caption, &Caption)) {
 
 #[test]
 fn listed_question_shows_its_answer_among_the_first_three_in_each_language() {
-    assert!(cards().iter().all(|card| !card.why.faq().is_empty()));
+    assert!(cards().iter().all(|card| !card.faq.is_empty()));
     let mut missed = Vec::new();
     for language in [Language::English, Language::German] {
         set_language(language);

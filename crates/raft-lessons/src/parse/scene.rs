@@ -4,11 +4,11 @@
 use super::lines::Line;
 use super::words::Words;
 use super::{Reader, condition, suggest};
-use crate::extras::{Claim, Extras, Preparation};
+use crate::chapter::{Claim, Preparation, Stop};
 use crate::sign::Sign;
 
 impl Reader {
-    pub(super) fn read_extra(&mut self, line: &Line<'_>, extras: &mut Extras, nodes: u32) {
+    pub(super) fn read_scene(&mut self, line: &Line<'_>, stop: &mut Stop, nodes: u32) {
         let read = match line.key {
             "hide" | "reveal" => signs(&line.value).map(|signs| {
                 self.hidden.retain(|sign| !signs.contains(sign));
@@ -17,8 +17,8 @@ impl Reader {
                 }
             }),
             "prepare" if line.value.split_whitespace().eq(["start", "over"]) => {
-                extras.starts_over = true;
-                if extras.preparations.is_empty() {
+                stop.starts_over = true;
+                if stop.preparations.is_empty() {
                     Ok(())
                 } else {
                     Err("`start over` must be the first `prepare` of its stop".into())
@@ -26,10 +26,10 @@ impl Reader {
             }
             "prepare" => {
                 let preparation = self.preparation(line, nodes);
-                return extras.preparations.extend(preparation);
+                return stop.preparations.extend(preparation);
             }
             _ => condition::read_claim(&line.value, &self.called, nodes).map(|condition| {
-                extras.claims.push(Claim {
+                stop.claims.push(Claim {
                     condition,
                     is_always: line.key == "always",
                 });
