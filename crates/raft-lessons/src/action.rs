@@ -46,10 +46,15 @@ pub enum LessonAction {
     Timing(NodeRef, Micros, Micros),
     /// Drop all messages of one kind that are in flight to a node.
     Drop(MessageKind, NodeRef),
+    /// Let the client keep writing to the leader, with this pause after each answer.
+    StartWriting(Micros),
+    /// Stop the client's writing to the leader.
+    StopWriting,
+    /// Switch pre-vote or check-quorum on or off, on all nodes.
+    Switch(NodeSetting, bool),
 }
 
-/// An action that is directed at one node. Programs can match all variants of [`LessonAction`] but cannot name this
-/// type, so new actions go here.
+/// An action that is directed at one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeAction {
     /// Crash the node. It loses everything that is not on its disk.
@@ -76,12 +81,6 @@ pub enum NodeAction {
     Tear,
     /// Shut the node down cleanly: it answers waiting clients, and all its writes reach the disk.
     ShutDown,
-    /// Let the client keep writing to the leader, with this pause after each answer.
-    StartWriting(Micros),
-    /// Stop the client's writing to the leader.
-    StopWriting,
-    /// Switch pre-vote or check-quorum on or off, on all nodes.
-    Switch(NodeSetting, bool),
 }
 
 /// A step of a membership change.
@@ -113,51 +112,25 @@ impl NodeAction {
     ];
 
     /// Returns the simulator action, or `None` if the node is already in the requested state.
-    fn action(
-        self,
-        node: Result<NodeId, NoSuchNode>,
-        cluster: &Cluster,
-    ) -> Result<Option<Action>, NoSuchNode> {
-        let running = node.as_ref().ok().and_then(|node| cluster.running(*node));
-        let action = match self {
-            Self::Stop => Action::Stop { node: node? },
-            Self::Restart => Action::Restart { node: node? },
-            Self::Pause => Action::Pause { node: node? },
-            Self::Resume => Action::Resume { node: node? },
-            Self::TimeOut => Action::TimeOut { node: node? },
-            Self::Snapshot => Action::TakeSnapshot { node: node? },
-            Self::Compact => Action::Compact { node: node? },
-            Self::Forget => Action::ForgetLeader { node: node? },
-            Self::StallDisk => Action::StallDisk { node: node? },
-            Self::UnstallDisk => Action::UnstallDisk { node: node? },
-            Self::Tear => Action::TearWrite { node: node? },
-            Self::ShutDown => Action::ShutDown { node: node? },
-            // The client looks for the leader itself, so there need not be one yet.
-            Self::StartWriting(pause) => Action::StartWriting { pause },
-            Self::StopWriting => Action::StopWriting,
-            Self::Switch(setting, on) => Action::Configure {
-                node: node?,
-                setting,
-                value: on.into(),
-            },
-        };
-        let is_no_op = match self {
-            Self::Stop | Self::ShutDown => running == Some(Running::Stopped),
-            Self::Restart => running != Some(Running::Stopped),
-            Self::Pause => running == Some(Running::Paused),
-            Self::Resume => running != Some(Running::Paused),
-            Self::TimeOut
-            | Self::Snapshot
-            | Self::Compact
-            | Self::Forget
-            | Self::StallDisk
-            | Self::UnstallDisk
-            | Self::StartWriting(_)
-            | Self::Switch(..)
-            | Self::Tear => false,
-            Self::StopWriting => !cluster.is_writing(),
-        };
-        Ok((!is_no_op).then_some(action))
+    fn action(self, node: NodeId, cluster: &Cluster) -> Option<Action> {
+        Some(match (self, cluster.running(node)) {
+            (Self::Stop | Self::ShutDown, Some(Running::Stopped))
+            | (Self::Restart, None | Some(Running::Running | Running::Paused))
+            | (Self::Pause, Some(Running::Paused))
+            | (Self::Resume, None | Some(Running::Running | Running::Stopped)) => return None,
+            (Self::Stop, _) => Action::Stop { node },
+            (Self::Restart, _) => Action::Restart { node },
+            (Self::Pause, _) => Action::Pause { node },
+            (Self::Resume, _) => Action::Resume { node },
+            (Self::TimeOut, _) => Action::TimeOut { node },
+            (Self::Snapshot, _) => Action::TakeSnapshot { node },
+            (Self::Compact, _) => Action::Compact { node },
+            (Self::Forget, _) => Action::ForgetLeader { node },
+            (Self::StallDisk, _) => Action::StallDisk { node },
+            (Self::UnstallDisk, _) => Action::UnstallDisk { node },
+            (Self::Tear, _) => Action::TearWrite { node },
+            (Self::ShutDown, _) => Action::ShutDown { node },
+        })
     }
 }
 
@@ -169,11 +142,17 @@ impl LessonAction {
     pub fn actions(&self, cluster: &Cluster, names: &NodeNames) -> Result<Vec<Action>, NoSuchNode> {
         let find = |node_ref: &NodeRef| names.find(node_ref, cluster);
         Ok(match self {
-            Self::Node(action @ NodeAction::Switch(..), _) => {
-                let on_each = cluster.node_ids().map(|node| action.action(Ok(node), cluster));
-                on_each.filter_map(Result::transpose).collect::<Result<_, _>>()?
+            Self::Node(action, node_ref) => action.action(find(node_ref)?, cluster).into_iter().collect(),
+            Self::StartWriting(pause) => vec![Action::StartWriting { pause: *pause }],
+            Self::StopWriting => Vec::from_iter(cluster.is_writing().then_some(Action::StopWriting)),
+            Self::Switch(setting, on) => {
+                let configure = |node| Action::Configure {
+                    node,
+                    setting: *setting,
+                    value: (*on).into(),
+                };
+                cluster.node_ids().map(configure).collect()
             }
-            Self::Node(action, node_ref) => action.action(find(node_ref), cluster)?.into_iter().collect(),
             Self::Submit(node_ref, command) => vec![Action::Submit {
                 node: find(node_ref)?,
                 command: command.clone(),

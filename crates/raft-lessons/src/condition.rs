@@ -18,8 +18,6 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     pub(crate) parts: Vec<ConditionPart>,
-    pub(crate) node_states: Vec<NodeState>,
-    pub(crate) causes: Vec<Because>,
     pub(crate) written: String,
 }
 
@@ -78,6 +76,10 @@ pub enum ConditionPart {
     Broken(Invariant),
     /// No invariant was violated.
     NoneBroken,
+    /// A node has this term, vote, entry or value.
+    NodeState(NodeState),
+    /// An event has happened because of another.
+    Because(Because),
     /// The contained part is not true.
     Not(Box<ConditionPart>),
 }
@@ -99,19 +101,12 @@ impl Condition {
     #[must_use]
     pub fn is_met(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
         self.parts.iter().all(|part| part.is_met(cluster, since, names))
-            && self.node_states.iter().all(|state| state.is_met(cluster, names))
-            && self
-                .causes
-                .iter()
-                .all(|cause| cause.is_met(cluster, since.0, names))
     }
 
     /// The condition that the run has reached the event with this number.
     pub(crate) fn event(number: u64) -> Self {
         Self {
             parts: vec![ConditionPart::Event(number)],
-            node_states: Vec::new(),
-            causes: Vec::new(),
             written: format!("event {number}"),
         }
     }
@@ -125,8 +120,7 @@ impl Condition {
         spans.max()
     }
 
-    /// Returns the parts, which must all be true. Those about a node's term, vote, entries or values are left out,
-    /// and so are those with `because`.
+    /// Returns the parts, which must all be true.
     #[must_use]
     pub fn parts(&self) -> &[ConditionPart] {
         &self.parts
@@ -193,6 +187,8 @@ impl ConditionPart {
                 .violations()
                 .any(|(_, violation)| violation.invariant() == *invariant),
             Self::NoneBroken => cluster.violations().next().is_none(),
+            Self::NodeState(state) => state.is_met(cluster, names),
+            Self::Because(because) => because.is_met(cluster, since.0, names),
             Self::Not(part) => !part.is_met(cluster, since, names),
         }
     }

@@ -4,8 +4,9 @@ use crate::event::EVENTS;
 use crate::node_ref::{NodeNames, NodeRef};
 use raft_sim::{Cluster, EventId, EventKind, Record};
 
+/// An event and its cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Because {
+pub struct Because {
     pub(crate) effect: EventPattern,
     pub(crate) cause: EventPattern,
 }

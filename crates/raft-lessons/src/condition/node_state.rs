@@ -1,12 +1,12 @@
-//! Conditions on the term, the vote, the log and the values of one node. They are not variants of
-//! [`ConditionPart`](super::ConditionPart), because programs match on all of those.
+//! Conditions on the term, the vote, the log and the values of one node.
 
 use crate::node_ref::{NodeNames, NodeRef};
 use raft_sim::kv::Command;
 use raft_sim::{Cluster, EntryText, Index, Observed};
 
+/// A property that a node has, or does not have.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct NodeState {
+pub struct NodeState {
     pub(crate) node: NodeRef,
     pub(crate) property: Property,
     pub(crate) is_negated: bool,

@@ -40,12 +40,11 @@ pub(super) fn read(words: &mut Words<'_>) -> Result<LessonAction, String> {
 
 fn read_action(words: &mut Words<'_>) -> Result<LessonAction, String> {
     if words.take("start writing") {
-        let start = NodeAction::StartWriting(pause(words)?);
-        return Ok(LessonAction::Node(start, NodeRef::Leader));
+        return Ok(LessonAction::StartWriting(pause(words)?));
     }
     // A lesson may have called a node `writing`.
     if !words.is_called("writing") && words.take("stop writing") {
-        return Ok(LessonAction::Node(NodeAction::StopWriting, NodeRef::Leader));
+        return Ok(LessonAction::StopWriting);
     }
     for (name, setting) in [
         ("pre-vote", NodeSetting::PreVote),
@@ -56,10 +55,7 @@ fn read_action(words: &mut Words<'_>) -> Result<LessonAction, String> {
             if !on && !words.take("off") {
                 return Err(format!("\"{name}\" must be followed by `on` or `off`"));
             }
-            return Ok(LessonAction::Node(
-                NodeAction::Switch(setting, on),
-                NodeRef::Leader,
-            ));
+            return Ok(LessonAction::Switch(setting, on));
         }
     }
     for (written, simple) in NodeAction::WRITTEN {

@@ -74,26 +74,26 @@ pub(super) fn read_claim(text: &str, node_names: &[String], nodes: u32) -> Resul
     if text.is_empty() {
         return Err("the condition is missing: for example `is elected`".into());
     }
-    let mut condition = Condition {
-        parts: Vec::new(),
-        node_states: Vec::new(),
-        causes: Vec::new(),
-        written: text.to_owned(),
-    };
-    for part in text.split(" and ").map(str::trim) {
+    let read = |part: &str| {
         if let Some((effect, cause)) = part.split_once(" because ") {
-            condition.causes.push(Because {
+            return Ok(ConditionPart::Because(Because {
                 effect: single_event(effect, node_names, nodes)?,
                 cause: single_event(cause, node_names, nodes)?,
-            });
-            continue;
+            }));
         }
         match node_state::read(part, node_names, nodes)? {
-            Some(state) => condition.node_states.push(state),
-            None => condition.parts.push(read_part(part, node_names, nodes)?),
+            Some(state) => Ok(ConditionPart::NodeState(state)),
+            None => read_part(part, node_names, nodes),
         }
-    }
-    Ok(condition)
+    };
+    Ok(Condition {
+        parts: text
+            .split(" and ")
+            .map(str::trim)
+            .map(read)
+            .collect::<Result<_, _>>()?,
+        written: text.to_owned(),
+    })
 }
 
 /// Parses one side of `because`.
