@@ -161,7 +161,7 @@ pub enum StartError {
     StateMachine(String),
     /// A rule of Raft is switched off, and [`Options::allow_broken_rules`](crate::Options::allow_broken_rules) is `false`.
     #[error(
-        "a rule of Raft is switched off: use `Rules::ALL`, or set `Options::allow_broken_rules` in a test"
+        "a rule of Raft is switched off: use `Rules::ALL` with the extensions, or set `Options::allow_broken_rules` in a test"
     )]
     RuleSwitchedOff,
     /// The system could not create a thread.

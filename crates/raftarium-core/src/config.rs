@@ -1,6 +1,6 @@
 //! Settings of a node.
 
-use crate::{ClusterId, ConfigError, ConfigWarning, Micros, NodeId, Rules};
+use crate::{ClusterId, ConfigError, ConfigWarning, Micros, NodeId, Rules, Variant};
 use alloc::vec::Vec;
 
 /// The settings of a node. Start with [`Config::new`]; [`Config::validate`] checks them.
@@ -114,6 +114,13 @@ pub struct Config {
     /// The rules of Raft that the node follows. With the feature `mutants`, a simulator can switch them off.
     /// Default: all.
     pub rules: Rules,
+    /// Which Raft the node runs. It cannot be changed while the node leads. Default: with extensions.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "is_default"))]
+    pub variant: Variant,
+    /// An `append_bytes_max` of 1 also separates consecutive no-ops, although they have no bytes. A simulator needs this
+    /// to stop a leader between two of them, as in figure 8 (c). Default: off.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "is_default"))]
+    pub separate_no_ops: bool,
 }
 
 impl Config {
@@ -177,6 +184,8 @@ impl Config {
             events: true,
             transitions_max: 64,
             rules: Rules::ALL,
+            variant: Variant::WithExtensions,
+            separate_no_ops: false,
         }
     }
 
@@ -247,6 +256,12 @@ impl Config {
 #[cfg(feature = "serde")]
 const fn unnamed() -> Config {
     Config::new(NodeId::ZERO, 0)
+}
+
+/// A page refuses the tape of a node that has a setting which it does not know.
+#[cfg(feature = "serde")]
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 #[cfg(test)]

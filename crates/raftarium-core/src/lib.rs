@@ -141,7 +141,7 @@
 //! | `codec` | `encode` and `decode`, `Node::checkpoint` and `Recovered::from_writes` |
 //! | `serde` | `Serialize` and `Deserialize`, also for a whole [`Node`] |
 //! | `digest` | `Node::digest`, to compare the states of two nodes |
-//! | `mutants` | the switches of [`Rules`], the module `edits` and `Node::run_figure_2_only`, for simulators |
+//! | `mutants` | the switches of [`Rules`], the module `edits` and `Variant::Figure2Only`, for simulators |
 //!
 //! # Frequently asked questions
 //!
@@ -225,6 +225,7 @@ mod snapshot;
 pub mod sort;
 mod status;
 mod time;
+mod variant;
 
 pub use causes::Causes;
 pub use client::sessions;
@@ -252,3 +253,4 @@ pub use status::{PeerStatus, ProgressState, Status, Timer};
 pub use testing::{Rule, RuleSet, edits};
 pub use testing::{Rules, Violation};
 pub use time::{Instant, Micros};
+pub use variant::Variant;

@@ -222,7 +222,7 @@ impl<M: StateMachine> Node<M> {
 /// Warns of a rule of Raft that is switched off, or refuses it. Cargo unifies features, so any program with a simulator
 /// among its dependencies can switch one off.
 pub(super) fn check_rules(config: &Config, allow_broken_rules: bool) -> Result<(), StartError> {
-    if config.rules != Rules::ALL {
+    if config.rules != Rules::ALL || config.variant != raft::Variant::WithExtensions {
         if !allow_broken_rules {
             return Err(StartError::RuleSwitchedOff);
         }

@@ -131,7 +131,7 @@ impl Cluster {
             Action::StartFromLogs { logs } => self.start_from_logs(&logs, &causes),
             Action::StartTowardsLogs { logs } => self.start_towards_logs(&logs, &causes),
             Action::EditRule { rule, text } => self.edit_rule(rule, &text),
-            Action::Figure2Only => self.choose_figure_2(),
+            Action::Figure2Only => self.choose_figure_2(event),
             Action::SplitClients => self.split_clients(event),
         }
         self.notice_healed_split(event);

@@ -4,7 +4,8 @@ use super::Cluster;
 use super::actions::postponed_changes::PostponedChange;
 use super::journal::{Packet, PacketKind};
 use crate::action::ActError;
-use raft::{Instant, MessageKind};
+use crate::id::EventId;
+use raft::{Config, Input, Instant, MessageKind, Variant};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Figure2 {
@@ -32,10 +33,25 @@ impl Cluster {
         Ok(())
     }
 
-    pub(super) fn choose_figure_2(&mut self) {
+    pub(super) fn choose_figure_2(&mut self, event: EventId) {
         self.figure_2.is_chosen = true;
-        for core in self.servers.iter_mut().filter_map(|server| server.node.as_mut()) {
-            core.run_figure_2_only();
+        for node in self.ids() {
+            if let Some(core) = self.core(node) {
+                let config = Config {
+                    variant: self.variant(),
+                    ..core.config().clone()
+                };
+                self.pass_input(node, Input::Reconfigure(Box::new(config)), event);
+                self.drain(node, event);
+            }
+        }
+    }
+
+    pub(super) const fn variant(&self) -> Variant {
+        if self.is_figure_2_only() {
+            Variant::Figure2Only
+        } else {
+            Variant::WithExtensions
         }
     }
 

@@ -88,6 +88,8 @@ pub(crate) struct Server {
     pub(crate) timing: Option<Timing>,
     /// The other settings in which this node differs from the run.
     pub(crate) overrides: SortedMap<NodeSetting, u64>,
+    /// The value of `Config::separate_no_ops`, until the next start.
+    pub(crate) separates_no_ops: bool,
     /// Longest time for which this node may have promised a leader not to vote for another node. Includes
     /// promises from before a restart. It is the largest `election_timeout_min` that the node has had with
     /// leases on.
@@ -151,6 +153,7 @@ impl Server {
             tickets: SortedMap::new(),
             timing: None,
             overrides: SortedMap::new(),
+            separates_no_ops: false,
             vote_promise_max: if settings.reads.lease {
                 settings.election_timeout_min
             } else {

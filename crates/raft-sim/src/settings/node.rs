@@ -41,6 +41,9 @@ macro_rules! node_settings {
                     seed: _,
                     // The same for the whole run.
                     rules: _,
+                    variant: _,
+                    // Set on the way to given logs.
+                    separate_no_ops: _,
                     // Part of `Timing`.
                     election_timeout_min: _,
                     election_timeout_max: _,

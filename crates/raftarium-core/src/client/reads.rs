@@ -193,7 +193,7 @@ impl Node {
     }
 
     fn start_read(&mut self, requester: Requester) {
-        if_figure_2!(self => self.append_no_op_once());
+        self.append_no_op_once();
         let (causes, commit) = (self.causes.clone(), self.commit);
         let is_current = self.commit_is_current();
         if is_current && (self.lease_holds() || !self.config.rules.reads_ask_a_majority()) {

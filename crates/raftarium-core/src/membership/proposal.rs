@@ -68,7 +68,9 @@ impl Node {
         // voter. A committed entry of this leader's own term proves that the other one can no longer commit
         // its change ("bug in single-server membership changes", raft-dev, 2015).
         if self.log.term_at(self.commit) != Some(self.term) && self.config.rules.change_waits_for_own_term() {
-            if_figure_2!(self => self.prepare_change_of_figure(now, change)?);
+            if !self.config.variant.begins_term_with_no_op() {
+                self.prepare_change_of_figure(now, change)?;
+            }
             return Err(ChangeError::TermNotCommitted { term: self.term });
         }
         if self.membership.index() > self.commit && self.config.rules.one_change_at_a_time() {
@@ -93,7 +95,6 @@ impl Node {
     }
 
     /// The leader of figure 2 may have no entry of its term to wait for. Only a valid change is worth a no-op.
-    #[cfg(feature = "mutants")]
     fn prepare_change_of_figure(&mut self, now: Instant, change: &Change) -> Result<(), ChangeError> {
         if self.changed_by(change)? == self.configuration {
             return Err(ChangeError::NothingChanges);

@@ -215,14 +215,16 @@ impl Node {
             self.log.bytes_after(self.commit),
             self.config.uncommitted_bytes_max,
         );
+        // Such a leader can commit nothing, so it must accept a command however much is uncommitted.
+        if self.lacks_entry_of_term() {
+            return Ok(());
+        }
         if uncommitted > 0 && uncommitted.saturating_add(command.len() as u64) > most {
-            if_figure_2!(self => if self.lacks_entry_of_term() { return Ok(()) });
             return Err(ProposeError::Throttled { uncommitted, most });
         }
         // Empty commands do not count towards the limit in bytes, so limit the number of entries as well.
         let entries = self.log.last().index.since(self.commit);
         if entries >= Config::entries_within(most) {
-            if_figure_2!(self => if self.lacks_entry_of_term() { return Ok(()) });
             let uncommitted = entries.saturating_mul(Config::ENTRY_BYTES).max(uncommitted);
             return Err(ProposeError::Throttled { uncommitted, most });
         }

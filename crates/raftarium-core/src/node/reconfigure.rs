@@ -10,6 +10,10 @@ impl Node {
             ("id", config.id == self.config.id),
             ("cluster", config.cluster == self.config.cluster),
             ("seed", config.seed == self.config.seed),
+            (
+                "variant",
+                config.variant == self.config.variant || !matches!(self.state, RoleState::Leader(_)),
+            ),
         ];
         if let Some((setting, _)) = fixed.into_iter().find(|(_, same)| !same) {
             return Err(ConfigError::Fixed { setting });

@@ -81,7 +81,6 @@ impl Serialize for Node {
         if self.edits.rules.is_some() {
             return Err(ser::Error::custom("this node follows edited rules"));
         }
-        if_figure_2!(self => return Err(ser::Error::custom("this node runs figure 2 only")));
         SerializedNode::serialize(self, serializer)
     }
 }

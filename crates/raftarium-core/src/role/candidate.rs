@@ -111,8 +111,11 @@ impl Node {
             return;
         };
         if_off!(self.votes_counted_once => from = campaign.next_to_answer(from, &self.configuration));
+        let counts_refusals = pre || self.config.variant.counts_refused_votes();
         // A refusal with this term may have answered the request of an earlier election.
-        if_figure_2!(self => if granted && !pre { campaign.answers.retain(|answer| *answer != (from, false)) });
+        if granted && !counts_refusals {
+            campaign.answers.retain(|answer| *answer != (from, false));
+        }
         if campaign.answer_of(from).is_some() && self.config.rules.votes_counted_once() {
             return self.drop_message(reply_kind(pre), from, DropReason::Overtaken);
         }
@@ -137,14 +140,15 @@ impl Node {
             needed,
         });
         with_edits!(let result = self.edited_win(yes, no, result).unwrap_or(result));
-        if_figure_2!(self => if result == VoteResult::Lost && !pre { return });
         match result {
             VoteResult::Won if pre => self.ask_for_votes(RoleReason::WonPreVote { yes, needed }, false),
             VoteResult::Won if is_vote_saved || !self.config.rules.leader_waits_for_own_vote() => {
                 self.become_leader(RoleReason::WonElection { yes, needed });
             }
-            VoteResult::Lost => self.become_follower(None, RoleReason::LostElection { no, needed }),
-            VoteResult::Won | VoteResult::Pending => {}
+            VoteResult::Lost if counts_refusals => {
+                self.become_follower(None, RoleReason::LostElection { no, needed })
+            }
+            VoteResult::Won | VoteResult::Lost | VoteResult::Pending => {}
         }
     }
 }

@@ -1,11 +1,11 @@
 //! The leader of figure 2, without our extensions. A simulator can run it in place of `replication.rs` and the
-//! heartbeats of `rpc/heartbeat.rs`. Followers, voters, the commit rule and storage are the same for both.
+//! heartbeats of `rpc/heartbeat.rs`. The commit rule and storage are the same for both. `variant.rs` lists
+//! where followers and candidates differ.
 
 use crate::role::progress::{Flow, Progress};
 use crate::role::state::{Peer, RoleState};
 use crate::{
-    AppendReply, AppendSource, Causes, DropReason, Entries, Event, Index, LogId, Message, MessageKind, Node,
-    NodeId, Payload, Round,
+    AppendReply, Causes, DropReason, Entries, Event, Index, LogId, Message, MessageKind, Node, NodeId, Round,
 };
 
 const REPLY: MessageKind = MessageKind::AppendEntriesReply;
@@ -151,25 +151,6 @@ impl Node {
 
 /// What the figure leaves open.
 impl Node {
-    /// From now on, this node runs figure 2 of the paper without our extensions: no no-op, no heartbeats of their own,
-    /// no streaming, and no hints in refusals. Call it on every node of the cluster, right after each start. The node can
-    /// then not be serialized. Pre-vote and check-quorum remain settings. Requires the feature `mutants`.
-    pub const fn run_figure_2_only(&mut self) {
-        self.edits.is_figure_2_only = true;
-    }
-
-    /// A read or a change of members needs a committed entry of the leader's term, and no write may come (§8).
-    pub(crate) fn append_no_op_once(&mut self) {
-        if self.lacks_entry_of_term() && self.config.rules.leader_appends_blank() {
-            self.append_own(Payload::Blank, AppendSource::TermStart);
-        }
-    }
-
-    /// Such a leader can commit nothing, so it must accept a command however much is uncommitted.
-    pub(crate) fn lacks_entry_of_term(&self) -> bool {
-        self.log.last().term != self.term
-    }
-
     /// A reply to AppendEntries confirms no read, and the round of a waiting one may be lost.
     fn repeat_read_round(&mut self) {
         if let RoleState::Leader(leader) = &mut self.state {

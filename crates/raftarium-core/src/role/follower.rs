@@ -26,8 +26,10 @@ impl Node {
             let term = self.term;
             self.emit(|| Event::FollowsLeader { leader, term });
         }
-        // In the figure, a later term alone does not restart the timer.
-        if_figure_2!(self => if was == Role::Candidate && leader.is_none() { return });
+        let is_only_later_term = was == Role::Candidate && leader.is_none();
+        if is_only_later_term && !self.config.variant.restarts_timer_at_later_term() {
+            return;
+        }
         self.draw_election_timeout();
         self.reset_election_timer(TimerReason::BecameFollower);
     }

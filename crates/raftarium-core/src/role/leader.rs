@@ -4,7 +4,9 @@ use crate::client::forwarding::ReceivedProposals;
 use crate::client::reads::LeaderReads;
 use crate::role::progress::Progress;
 use crate::role::state::{Leader, Peer, RoleState};
-use crate::{AppendSource, Event, Index, InputId, Instant, LogId, Node, NodeId, Payload, RoleReason, Round};
+use crate::{
+    AppendSource, Event, Index, InputId, Instant, LogId, Node, NodeId, Payload, RoleReason, Round, Variant,
+};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
@@ -44,11 +46,30 @@ impl Node {
         self.sync_peers(self.log.last().index.next());
         let term = self.term;
         self.emit(|| Event::FollowsLeader { leader: id, term });
-        if_figure_2!(self => return self.begin_term_of_figure());
-        // §8: a new leader appends a no-op entry, because committing an entry of its own term also commits
-        // all earlier entries.
+        match self.config.variant {
+            Variant::WithExtensions => self.append_no_op(),
+            #[cfg(feature = "mutants")]
+            Variant::Figure2Only => self.begin_term_of_figure(),
+        }
+    }
+
+    /// §8: a new leader appends a no-op entry, because committing an entry of its own term also commits all earlier
+    /// entries.
+    fn append_no_op(&mut self) {
         if self.config.rules.leader_appends_blank() {
             self.append_own(Payload::Blank, AppendSource::TermStart);
+        }
+    }
+
+    /// Returns `true` if this leader has begun its term without a no-op, and has appended nothing since.
+    pub(crate) fn lacks_entry_of_term(&self) -> bool {
+        !self.config.variant.begins_term_with_no_op() && self.log.last().term != self.term
+    }
+
+    /// A read or a change of members needs a committed entry of the leader's term, and no write may come (§8).
+    pub(crate) fn append_no_op_once(&mut self) {
+        if self.lacks_entry_of_term() {
+            self.append_no_op();
         }
     }
 
@@ -89,7 +110,11 @@ impl Node {
             last: id,
             source,
         });
-        if_figure_2!(self => self.mark_entries_due());
+        match self.config.variant {
+            Variant::WithExtensions => {}
+            #[cfg(feature = "mutants")]
+            Variant::Figure2Only => self.mark_entries_due(),
+        }
         id
     }
 
@@ -122,8 +147,11 @@ impl Node {
             leader.heartbeat_started = now;
             leader.heartbeat_deadline = now.plus(self.config.heartbeat_interval);
             if self.config.rules.leader_beats_when_idle() {
-                if_figure_2!(self => return self.send_empty_appends());
-                self.send_heartbeats();
+                match self.config.variant {
+                    Variant::WithExtensions => self.send_heartbeats(),
+                    #[cfg(feature = "mutants")]
+                    Variant::Figure2Only => self.send_empty_appends(),
+                }
             }
         }
     }

@@ -4,6 +4,7 @@ use crate::role::progress::Limits;
 use crate::role::state::{Peer, RoleState};
 use crate::{
     AppendReply, Causes, DropReason, Entries, Event, Index, LogId, Message, MessageKind, Node, NodeId, Round,
+    Variant,
 };
 use core::mem;
 
@@ -38,7 +39,15 @@ impl Node {
 
     #[inline(always)]
     pub(crate) fn on_append_reply(&mut self, from: NodeId, reply: AppendReply) {
-        if_figure_2!(self => return self.on_reply_of_figure(from, reply));
+        match self.config.variant {
+            Variant::WithExtensions => self.on_reply_with_hint(from, reply),
+            #[cfg(feature = "mutants")]
+            Variant::Figure2Only => self.on_reply_of_figure(from, reply),
+        }
+    }
+
+    #[inline(always)]
+    fn on_reply_with_hint(&mut self, from: NodeId, reply: AppendReply) {
         match reply {
             AppendReply::Accepted { matched } => self.on_accepted(from, matched),
             AppendReply::Refused { previous, hint } => {
@@ -165,7 +174,15 @@ impl Node {
     /// Sends entries and commit indexes to every follower that can receive them. Call `Log::seal` first,
     /// because the messages share the log's entries.
     pub(crate) fn replicate(&mut self, causes: &Causes) {
-        if_figure_2!(self => return self.send_due_entries(causes));
+        match self.config.variant {
+            Variant::WithExtensions => self.stream_entries(causes),
+            #[cfg(feature = "mutants")]
+            Variant::Figure2Only => self.send_due_entries(causes),
+        }
+    }
+
+    #[inline(always)]
+    fn stream_entries(&mut self, causes: &Causes) {
         // Followers with the same next entry share one view.
         let mut shared = None;
         let mut position = 0;
@@ -231,7 +248,11 @@ impl Node {
             Some((first, entries, _)) if *first == next && is_last => mem::take(entries),
             Some((first, entries, _)) if *first == next => entries.clone(),
             _ => {
-                with_edits!(let last = if self.edits.separates_no_ops && bytes_max == 1 { next } else { last });
+                let last = if bytes_max == 1 && self.config.separate_no_ops {
+                    next
+                } else {
+                    last
+                };
                 let mut entries = self.log.view(next, last, bytes_max);
                 if entries.is_empty() {
                     entries = self.loads.view(next, last, bytes_max);

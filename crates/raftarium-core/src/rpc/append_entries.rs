@@ -64,7 +64,9 @@ impl Node {
         if needs_answer {
             self.acknowledge(leader, matched);
         }
-        if_figure_2!(self => self.repeat_reads(leader));
+        if !self.config.variant.has_separate_heartbeats() {
+            self.repeat_reads(leader);
+        }
     }
 }
 
@@ -185,7 +187,9 @@ impl Node {
         let RoleState::Follower(follower) = &mut self.state else {
             return Index::ZERO;
         };
-        if_figure_2!(self => follower.verified = Index::ZERO);
+        if !self.config.variant.remembers_matches() {
+            follower.verified = Index::ZERO;
+        }
         follower.verified = follower.verified.max(matched);
         follower.verified
     }
@@ -251,7 +255,8 @@ impl Node {
     ) {
         self.drop_stale(kind, leader, term);
         // The sender may lead the current term by now, and must not take this for a log inconsistency.
-        if_figure_2!(self => return self.send_refusal(leader, Index::ZERO, LogId::ZERO));
+        let has_hints = self.config.variant.has_hints_in_refusals();
+        let previous = if has_hints { previous } else { Index::ZERO };
         self.send_refusal(leader, previous, LogId::ZERO);
     }
 
@@ -265,9 +270,9 @@ impl Node {
     /// lost, the leader sends an append without a commit index, which is always answered.
     #[inline(always)]
     fn is_commit_notice(&self, matched: Index, commit: Index) -> bool {
-        if_figure_2!(self => return false);
         let verified = self.verified();
-        matched <= verified
+        self.config.variant.has_commit_notices()
+            && matched <= verified
             && self.committable(verified, commit) > self.commit
             && !self.config.answer_commit_notices
     }

@@ -83,9 +83,10 @@ impl Node {
             .is_some()
         {
             self.round_answered(from, round, promise);
-            if_figure_2!(self => return);
-            with_edits!(let _ = self.send_heartbeat_of_paper(from));
-            self.retry_append(from, round);
+            if self.config.variant.has_separate_heartbeats() {
+                with_edits!(let _ = self.send_heartbeat_of_paper(from));
+                self.retry_append(from, round);
+            }
         }
     }
 

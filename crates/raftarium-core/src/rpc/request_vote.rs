@@ -92,9 +92,9 @@ impl Node {
     /// Returns the known leader of the request's term. A candidate that already has this node's vote gets it
     /// again all the same.
     pub(crate) fn winner_of_election(&self, request: VoteRequest) -> Option<NodeId> {
-        if_figure_2!(self => if !request.is_pre_vote { return None });
         let is_new_vote = request.term == self.term && self.vote != Some(request.candidate);
-        self.leader().filter(|_| is_new_vote)
+        let matters = request.is_pre_vote || self.config.variant.refuses_votes_once_leader_is_known();
+        self.leader().filter(|_| is_new_vote && matters)
     }
 
     fn lease_forbids_vote(&self, request: VoteRequest) -> Option<VoteRefusal> {

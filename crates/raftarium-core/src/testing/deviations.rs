@@ -30,16 +30,6 @@ macro_rules! if_edited {
     };
 }
 
-/// Runs the statement if the node [runs figure 2 only](Node::run_figure_2_only). Without the feature `mutants`, no node does.
-macro_rules! if_figure_2 {
-    ($node:ident => $instead:expr) => {
-        #[cfg(feature = "mutants")]
-        if $node.edits.is_figure_2_only {
-            $instead;
-        }
-    };
-}
-
 /// A statement that lets an [edited rule](crate::edits) decide. Without the feature `mutants`, it does not exist.
 macro_rules! with_edits {
     ($statement:stmt) => {

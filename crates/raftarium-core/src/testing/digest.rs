@@ -282,7 +282,9 @@ impl Digest<'_> {
             self.index(index);
         }
         self.state(state, durable);
-        if_figure_2!(node => self.overdue_appends(node));
+        if !node.config.variant.has_separate_heartbeats() {
+            self.overdue_appends(node);
+        }
         self.proposals(proposals);
         self.loads(loads);
         self.reads(reads);
@@ -299,7 +301,6 @@ impl Digest<'_> {
     }
 
     /// The leader of figure 2 has no rounds. Only the time tells it which entries to send again.
-    #[cfg(feature = "mutants")]
     fn overdue_appends(&mut self, node: &Node) {
         let RoleState::Leader(leader) = &node.state else {
             return;

@@ -64,8 +64,9 @@ impl Node {
         leader.peers.iter().all(|peer| {
             let progress = &peer.progress;
             // The figure lowers nextIndex at a late refusal too, even below an entry that is known to match.
-            if_figure_2!(self => return progress.matched <= last && (Index(1)..=last.next()).contains(&progress.next));
-            progress.matched < progress.next && progress.next <= last.next()
+            let has_hints = self.config.variant.has_hints_in_refusals();
+            let floor = if has_hints { progress.matched } else { Index::ZERO };
+            progress.matched <= last && floor < progress.next && progress.next <= last.next()
         })
     }
 }

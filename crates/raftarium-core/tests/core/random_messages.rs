@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 use raftarium_core::{
     AppendReply, ClusterId, Config, Configuration, Entries, EntriesBuilder, Envelope, Index, Input,
-    InputError, Instant, LogId, Message, Node, NodeId, NotTaken, Payload, Role, Round, Snapshot, Term,
+    InputError, Instant, LogId, Message, NodeId, NotTaken, Payload, Role, Round, Snapshot, Term, Variant,
     WriteId,
 };
 use std::cell::Cell;
@@ -247,15 +247,15 @@ const SETTINGS: [fn(&mut Config); 3] = [
 
 #[test]
 fn random_messages_never_cause_panic_or_change_committed_entries() {
-    send_random_messages(15, |_| {}, |_| {});
+    send_random_messages(15, Variant::WithExtensions, |_| {});
 }
 
 /// Random messages rarely elect a node, and most of what differs is the leader.
 #[cfg(feature = "mutants")]
 #[test]
 fn random_messages_never_cause_panic_or_change_committed_entries_with_figure_2_only() {
-    send_random_messages(25, Node::run_figure_2_only, |_| {});
-    send_random_messages(25, Node::run_figure_2_only, |cluster| {
+    send_random_messages(25, Variant::Figure2Only, |_| {});
+    send_random_messages(25, Variant::Figure2Only, |cluster| {
         // The terms of most messages are below 8.
         for node in [N1, N2, N3] {
             cluster.restart_with_disk(node, 6, None, &[1, 1, 3]);
@@ -270,7 +270,7 @@ fn random_messages_never_cause_panic_or_change_committed_entries_with_figure_2_o
 
 /// The node must also be able to restart from the state that it has written. The harness checks the node's
 /// internal invariants after each input.
-fn send_random_messages(commits_one_in: u32, prepare: fn(&mut Node), begin: fn(&mut Cluster)) {
+fn send_random_messages(commits_one_in: u32, variant: Variant, begin: fn(&mut Cluster)) {
     let cases = sweep::cases(1_500);
     let config = ProptestConfig {
         cases,
@@ -281,7 +281,7 @@ fn send_random_messages(commits_one_in: u32, prepare: fn(&mut Node), begin: fn(&
     let strategy = (0..SETTINGS.len(), steps());
     let runs_with_commits = Cell::new(0);
     let result = runner.run(&strategy, |(settings, steps)| {
-        let mut cluster = Cluster::with_prepared_nodes(3, SETTINGS[settings], prepare);
+        let mut cluster = Cluster::with_variant(3, SETTINGS[settings], variant);
         begin(&mut cluster);
         cluster.disks_are_instant = false;
         let mut progress = Progress::of_n1(&cluster);

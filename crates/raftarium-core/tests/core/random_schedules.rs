@@ -7,7 +7,7 @@
 use crate::support::*;
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestCaseError, TestRng, TestRunner};
-use raftarium_core::{Config, Event, Input, LogId, Node, NodeId, Outcome, Role, Ticket};
+use raftarium_core::{Config, Event, Input, LogId, NodeId, Outcome, Role, Ticket, Variant};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
@@ -128,8 +128,8 @@ struct Run {
 }
 
 impl Run {
-    fn of(nodes: u32, configure: fn(&mut Config), prepare: fn(&mut Node)) -> Self {
-        let mut cluster = Cluster::with_prepared_nodes(nodes, configure, prepare);
+    fn of(nodes: u32, configure: fn(&mut Config), variant: Variant) -> Self {
+        let mut cluster = Cluster::with_variant(nodes, configure, variant);
         cluster.disks_are_instant = false;
         cluster.loads_are_instant = false;
         let mut config = Config::new(NodeId(1), 0);
@@ -371,24 +371,24 @@ fn runner(cases: u32) -> TestRunner {
 
 #[test]
 fn random_schedules_break_no_invariant_and_every_cluster_recovers() {
-    run_random_schedules(|_| {}, 100);
+    run_random_schedules(Variant::WithExtensions, 100);
 }
 
 /// Without no-ops, there are fewer entries to commit, to truncate and to load.
 #[cfg(feature = "mutants")]
 #[test]
 fn random_schedules_break_no_invariant_and_every_cluster_recovers_with_figure_2_only() {
-    run_random_schedules(Node::run_figure_2_only, 50);
+    run_random_schedules(Variant::Figure2Only, 50);
 }
 
 /// Checks the properties of figure 3 and the other invariants in `Invariants`. Each situation must occur at least
 /// `percent` as often as is usual with extensions.
-fn run_random_schedules(prepare: fn(&mut Node), percent: usize) {
+fn run_random_schedules(variant: Variant, percent: usize) {
     let total = RefCell::new(Coverage::default());
     let strategy = (3..=5_u32, 0..SETTINGS.len(), steps());
     let cases = sweep::cases(500);
     let result = runner(cases).run(&strategy, |(nodes, settings, steps)| {
-        let mut run = Run::of(nodes, SETTINGS[settings], prepare);
+        let mut run = Run::of(nodes, SETTINGS[settings], variant);
         for step in steps {
             run.run(step).map_err(TestCaseError::fail)?;
         }
@@ -428,7 +428,7 @@ fn first_broken_invariant(configure: fn(&mut Config)) -> Option<String> {
     use proptest::strategy::ValueTree;
     let mut runner = runner(1);
     (0..2_000).find_map(|_| {
-        let mut run = Run::of(3, configure, |_| {});
+        let mut run = Run::of(3, configure, Variant::WithExtensions);
         let steps = steps().new_tree(&mut runner).unwrap().current();
         steps.into_iter().find_map(|step| run.run(step).err())
     })

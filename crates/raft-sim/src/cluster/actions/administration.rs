@@ -110,9 +110,7 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        if let Some(core) = server.node.as_mut().filter(|_| leads_to_logs) {
-            core.separate_no_ops();
-        }
+        server.separates_no_ops |= leads_to_logs;
         if value == initial {
             server.overrides.remove(&setting);
         } else {
@@ -147,7 +145,9 @@ impl Cluster {
     /// Like [`Cluster::config_of`], but with other timeouts.
     pub(super) fn config_with(&self, node: NodeId, timing: Timing) -> Config {
         let mut config = self.settings.config_with(node, self.node_seed(node), timing);
+        config.variant = self.variant();
         if let Some(server) = self.server(node) {
+            config.separate_no_ops = server.separates_no_ops;
             for (setting, value) in server.overrides.iter() {
                 setting.set(&mut config, *value);
             }

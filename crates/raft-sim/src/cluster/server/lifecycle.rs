@@ -28,6 +28,7 @@ impl Cluster {
             return;
         };
         server.incarnation = server.incarnation.saturating_add(1);
+        server.separates_no_ops = false;
         let seed = self.node_seed(node);
         let real = self.real_config(node, seed);
         let members = real.is_some().then(|| self.configuration());
@@ -63,12 +64,7 @@ impl Cluster {
         let restarts = server.incarnation - 1;
         let last = server.disk.last();
         let core = match self.edits.recover(config, recovered, server.clock.local(now)) {
-            Ok(mut core) => {
-                if self.figure_2.is_chosen {
-                    core.run_figure_2_only();
-                }
-                core
-            }
+            Ok(core) => core,
             Err(why) => {
                 // A correct core can always restart from its disk, but a core with a rule switched off
                 // sometimes cannot.

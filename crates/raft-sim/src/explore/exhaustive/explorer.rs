@@ -8,7 +8,7 @@ use super::trace::{Moved, Trace};
 use super::transitions::{PackedMove, TransitionTable, number};
 use super::{Broken, Report};
 use raft::random::mix;
-use raft::{Configuration, NodeId, Rules};
+use raft::{Configuration, NodeId, Rules, Variant};
 use std::mem;
 
 /// Entry in the list of reached states: the move that first led to the state, and the index of the state
@@ -52,15 +52,14 @@ impl Explorer {
     /// Prepares a search with nodes that follow these rules.
     #[must_use]
     pub fn new(scope: Scope, rules: Rules) -> Self {
-        Self::with_figure_2(scope, rules, false)
+        Self::with_variant(scope, rules, Variant::WithExtensions)
     }
 
-    /// Like `new`. If `is_chosen`, the nodes run figure 2 only.
-    pub(super) fn with_figure_2(scope: Scope, rules: Rules, is_chosen: bool) -> Self {
+    pub(super) fn with_variant(scope: Scope, rules: Rules, variant: Variant) -> Self {
         let mut table = TransitionTable::new(scope, rules);
         let mut machines = [u32::MAX; 3];
-        for (slot, machine) in machines.iter_mut().zip(scope.initial_machines(rules)) {
-            *slot = table.intern_machine(machine.with_figure_2(is_chosen));
+        for (slot, machine) in machines.iter_mut().zip(scope.initial_machines(rules, variant)) {
+            *slot = table.intern_machine(machine);
         }
         let initial = State {
             machines,

@@ -6,8 +6,8 @@ use super::observation::Observation;
 use super::scope::Scope;
 use crate::fingerprint::chain;
 use raft::{
-    Configuration, ConfigurationError, Entries, EntriesBuilder, Envelope, HardState, Index, Input, Instant,
-    Node, NodeId, Outcome, Output, RecoverError, Recovered, Role, Rules, Term, Ticket, Write,
+    Config, Configuration, ConfigurationError, Entries, EntriesBuilder, Envelope, HardState, Index, Input,
+    Instant, Node, Outcome, Output, RecoverError, Recovered, Role, Rules, Term, Ticket, Write,
 };
 use std::collections::VecDeque;
 use std::hash::Hasher;
@@ -48,7 +48,6 @@ pub(super) struct Machine {
     writes: VecDeque<Write>,
     /// Hash of all entries applied since the last start.
     applied: u64,
-    is_figure_2_only: bool,
 }
 
 /// Result of an input: the new machine, the messages that it sends, and an observation for the invariant
@@ -105,11 +104,11 @@ pub(super) fn hash_at(hashes: &[u64], index: Index) -> Option<u64> {
 }
 
 impl Machine {
-    pub(super) fn fresh(scope: &Scope, rules: Rules, node: NodeId) -> Result<Self, RecoverError> {
-        Self::started(scope, rules, node, Disk::default())
+    pub(super) fn fresh(scope: &Scope, config: Config) -> Result<Self, RecoverError> {
+        Self::started(scope, config, Disk::default())
     }
 
-    fn started(scope: &Scope, rules: Rules, node: NodeId, disk: Disk) -> Result<Self, RecoverError> {
+    fn started(scope: &Scope, config: Config, disk: Disk) -> Result<Self, RecoverError> {
         let fresh = Self::members(scope).map(Recovered::fresh);
         let Ok(fresh) = fresh else {
             return Err(RecoverError::LastTerm);
@@ -120,21 +119,11 @@ impl Machine {
             ..fresh
         };
         Ok(Self {
-            node: Node::recover(scope.config(node, rules), recovered, Instant::ZERO)?,
+            node: Node::recover(config, recovered, Instant::ZERO)?,
             disk,
             writes: VecDeque::new(),
             applied: 0,
-            is_figure_2_only: false,
         })
-    }
-
-    /// Lets a machine that has just started run figure 2 only, also after crashes.
-    pub(super) const fn with_figure_2(mut self, is_chosen: bool) -> Self {
-        if is_chosen {
-            self.node.run_figure_2_only();
-            self.is_figure_2_only = true;
-        }
-        self
     }
 
     fn members(scope: &Scope) -> Result<Configuration, ConfigurationError> {
@@ -165,7 +154,6 @@ impl Machine {
                 disk,
                 writes,
                 applied,
-                is_figure_2_only: _,
             } = self;
             node.digest(rename, hasher);
             hasher.write_u64(disk.hard_state.term.0);
@@ -180,7 +168,7 @@ impl Machine {
     }
 
     /// Returns the result of an input. `None` if the input is impossible.
-    pub(super) fn after(&self, scope: &Scope, rules: Rules, input: &MachineInput<'_>) -> Option<Reaction> {
+    pub(super) fn after(&self, scope: &Scope, input: &MachineInput<'_>) -> Option<Reaction> {
         let mut observation = Observation::default();
         let mut sends = Vec::new();
         let mut machine = if let MachineInput::Crash(completed) = input {
@@ -188,9 +176,9 @@ impl Machine {
             for write in self.writes.iter().take(*completed) {
                 disk.store(write);
             }
-            let started = Self::started(scope, rules, self.node.id(), disk);
+            let started = Self::started(scope, self.node.config().clone(), disk);
             match started {
-                Ok(machine) => machine.with_figure_2(self.is_figure_2_only),
+                Ok(machine) => machine,
                 Err(error) => {
                     observation.unrecoverable(error);
                     self.clone()
@@ -203,7 +191,7 @@ impl Machine {
         };
         machine.drain(scope.writes_wait, &mut sends, &mut observation);
         observation.compare(self, &machine, matches!(input, MachineInput::Crash(_)));
-        if rules == Rules::ALL {
+        if machine.node.config().rules == Rules::ALL {
             observation.check_internal_invariants(&machine.node);
         }
         Some(Reaction {

@@ -1,7 +1,7 @@
 //! Scope of a search: the size of the cluster, and the maximum number of events of each kind.
 
 use super::machine::Machine;
-use raft::{Config, Micros, NodeId, Rules};
+use raft::{Config, Micros, NodeId, Rules, Variant};
 
 /// Limits of a search. Message faults have no limit: each message may be lost, delayed, reordered or
 /// duplicated any number of times.
@@ -85,9 +85,13 @@ impl Scope {
     }
 
     /// Returns the machines in their initial state.
-    pub(super) fn initial_machines(&self, rules: Rules) -> Vec<Machine> {
+    pub(super) fn initial_machines(&self, rules: Rules, variant: Variant) -> Vec<Machine> {
         self.node_ids()
-            .filter_map(|node| Machine::fresh(self, rules, node).ok())
+            .map(|node| Config {
+                variant,
+                ..self.config(node, rules)
+            })
+            .filter_map(|config| Machine::fresh(self, config).ok())
             .collect()
     }
 }

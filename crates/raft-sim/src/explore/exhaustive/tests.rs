@@ -190,7 +190,7 @@ const FIGURE_2_SCOPE: Scope = Scope {
 };
 
 fn explore_figure_2(scope: Scope, rules: Rules) -> Report {
-    let mut explorer = Explorer::with_figure_2(scope, rules, true);
+    let mut explorer = Explorer::with_variant(scope, rules, raft::Variant::Figure2Only);
     while !explorer.advance(10_000) && explorer.report().states < 1_000_000 {}
     explorer.report()
 }

@@ -326,7 +326,7 @@ impl TransitionTable {
             return *effect;
         }
         let input = self.input_of(step);
-        let after = self.machines[machine as usize].after(&self.scope, self.rules, &input);
+        let after = self.machines[machine as usize].after(&self.scope, &input);
         let effect = after.map(|after| {
             let to = self.intern_machine(after.machine);
             let mut sends: Vec<u32> = after
@@ -389,7 +389,7 @@ mod tests {
         machine: &Machine,
         step: PackedMove,
     ) -> Option<(u128, BTreeSet<u128>, Observation)> {
-        let after = machine.after(&table.scope, table.rules, &table.input_of(step))?;
+        let after = machine.after(&table.scope, &table.input_of(step))?;
         let digests =
             |envelope: &Envelope| Digests::of(MESSAGE_TAG, |rename, hasher| envelope.digest(rename, hasher));
         let sends = after.sends.iter().map(|sent| digests(sent).unpermuted());
@@ -480,7 +480,7 @@ mod tests {
             heartbeats: 1,
             ..Scope::USUAL
         };
-        let explorer = Explorer::with_figure_2(scope, Rules::ALL, true);
+        let explorer = Explorer::with_variant(scope, Rules::ALL, raft::Variant::Figure2Only);
         assert_merged_machines_of_search_react_identically(explorer, 3);
     }
 

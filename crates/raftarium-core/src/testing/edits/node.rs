@@ -12,8 +12,6 @@ use alloc::vec::Vec;
 /// The edited rules of a node, if it has any.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Edits {
-    pub(crate) separates_no_ops: bool,
-    pub(crate) is_figure_2_only: bool,
     pub(crate) rules: Option<Arc<EditedRules>>,
     /// `false` if only the decisions that differ from the paper's are events.
     pub(super) reports_all: bool,
@@ -58,13 +56,6 @@ impl Node {
         // The handler would apply these two switches to the answer of `delete`.
         self.config.rules.truncates_conflicts = true;
         self.config.rules.truncates_only_on_conflict = true;
-    }
-
-    /// Lets an `append_bytes_max` of 1 separate consecutive no-ops too, although they have no bytes. A simulator needs
-    /// this to stop a leader between two of them, as in figure 8 (c). It is not serialized.
-    #[doc(hidden)]
-    pub const fn separate_no_ops(&mut self) {
-        self.edits.separates_no_ops = true;
     }
 
     /// Like [`Node::recover`], followed by [`Node::follow_edits`]. It accepts a log whose terms are out of order,

@@ -1,4 +1,4 @@
-//! Compares `Node::run_figure_2_only` with an independent model of Figure 2, input by input.
+//! Compares `Variant::Figure2Only` with an independent model of Figure 2, input by input.
 
 #![allow(clippy::cast_possible_truncation, reason = "logs and clusters are small")]
 

@@ -140,11 +140,10 @@ impl Pair {
             inflight_messages_max: u32::MAX,
             inflight_bytes_max: u64::MAX,
             append_bytes_max: u64::MAX,
+            variant: raftarium_core::Variant::Figure2Only,
             ..Config::new(NodeId(self.id), now.0)
         };
-        let mut node = Node::recover(config, self.disk.recovered(self.members.clone()), now).unwrap();
-        node.run_figure_2_only();
-        node
+        Node::recover(config, self.disk.recovered(self.members.clone()), now).unwrap()
     }
 
     /// The disk and the state machine finish at once.

@@ -10,8 +10,8 @@ use super::{Command, Disk, Load, command};
 use raftarium_core::{
     Causes, Change, ChangeError, ClusterId, Config, Configuration, DropReason, Entries, Envelope, Event,
     HardState, Index, Input, InputError, Instant, LogId, Message, Micros, Node, NodeId, Outcome, Output,
-    PeerStatus, ProposeError, ReadError, Role, RoleReason, Status, Term, Ticket, TransferError, VoteRefusal,
-    WriteId,
+    PeerStatus, ProposeError, ReadError, Role, RoleReason, Status, Term, Ticket, TransferError, Variant,
+    VoteRefusal, WriteId,
 };
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
@@ -53,8 +53,7 @@ pub struct Cluster {
     /// Nodes that were added by `join`, so they are not in the initial configuration.
     joined: Vec<NodeId>,
     configure: fn(&mut Config),
-    /// Called on a node right after each start.
-    prepare: fn(&mut Node),
+    variant: Variant,
     /// Number of requests so far. Ticket n belongs to the nth request.
     tickets: u64,
 }
@@ -75,11 +74,11 @@ impl Cluster {
 
     /// Like `of`, with settings changed by `configure` on every node.
     pub fn with_config(nodes: u32, configure: fn(&mut Config)) -> Self {
-        Self::with_prepared_nodes(nodes, configure, |_| {})
+        Self::with_variant(nodes, configure, Variant::WithExtensions)
     }
 
-    /// Like `with_config`, and calls `prepare` on a node right after each start.
-    pub fn with_prepared_nodes(nodes: u32, configure: fn(&mut Config), prepare: fn(&mut Node)) -> Self {
+    /// Like `with_config`, for either Raft.
+    pub fn with_variant(nodes: u32, configure: fn(&mut Config), variant: Variant) -> Self {
         let mut cluster = Self {
             nodes: BTreeMap::new(),
             disks: BTreeMap::new(),
@@ -96,7 +95,7 @@ impl Cluster {
             twins: BTreeMap::new(),
             joined: Vec::new(),
             configure,
-            prepare,
+            variant,
             tickets: 0,
         };
         for node in (1..=nodes).map(NodeId) {
@@ -153,14 +152,14 @@ impl Cluster {
         let mut config = Config::new(node, 7);
         config.pre_vote = false;
         config.check_quorum = false;
+        config.variant = self.variant;
         (self.configure)(&mut config);
         let configuration = self.configuration();
         let disk = self.disks.get_mut(&node).unwrap();
         disk.queue.clear();
         let (recovered, unloaded) = disk.recovered_partly(configuration, self.loaded_at_start);
         self.loads.retain(|load| load.node != node);
-        let mut recovered = Node::recover_partly(config, recovered, unloaded, self.now).unwrap();
-        (self.prepare)(&mut recovered);
+        let recovered = Node::recover_partly(config, recovered, unloaded, self.now).unwrap();
         self.nodes.insert(node, recovered);
         #[cfg(feature = "serde")]
         self.twins.remove(&node);
