@@ -30,8 +30,6 @@ pub struct Card {
     pub why: Caption,
     /// The questions that `why` answers.
     pub faq: Vec<Caption>,
-    /// Why a search for other runs would find none. The page no longer shows it.
-    pub no_search_reason: Option<Caption>,
     /// The heading of the group that begins with this card.
     pub topic: Option<Caption>,
     /// The name of a public project that has had this bug, and the address of its report.

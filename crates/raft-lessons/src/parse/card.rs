@@ -13,18 +13,8 @@ use raft_sim::Invariant;
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
 
-const CARD_KEYS: [&str; 11] = [
-    "off",
-    "breaks",
-    "why",
-    "no-search",
-    "topic",
-    "report",
-    "loss",
-    "from",
-    "do",
-    "and",
-    "wait",
+const CARD_KEYS: [&str; 10] = [
+    "off", "breaks", "why", "topic", "report", "loss", "from", "do", "and", "wait",
 ];
 
 pub(crate) fn cards(text: &str) -> Result<Vec<Card>, Faults> {
@@ -75,7 +65,6 @@ impl Reader {
             loss: draft.loss.ok_or("`loss: x=5 is lost`")?,
             why: draft.why.ok_or("`why: What the rule is for.`")?,
             faq: std::mem::take(&mut chapter.faq),
-            no_search_reason: draft.no_search_reason,
             topic: draft.topic,
             report: draft.report,
             script: Script {
@@ -93,7 +82,6 @@ struct Draft {
     breaks: Option<Invariant>,
     loss: Option<Note>,
     why: Option<Caption>,
-    no_search_reason: Option<Caption>,
     topic: Option<Caption>,
     report: Option<(String, String)>,
     steps: Vec<Vec<(usize, ScriptLine)>>,
@@ -107,7 +95,6 @@ impl Draft {
             "off" => self.off = Some(rule(text)?),
             "breaks" => self.breaks = Some(invariant(text)?),
             "why" => header::text(self.why.get_or_insert_default(), line)?,
-            "no-search" => header::text(self.no_search_reason.get_or_insert_default(), line)?,
             "topic" => header::text(self.topic.get_or_insert_default(), line)?,
             "report" => {
                 let parts = text
