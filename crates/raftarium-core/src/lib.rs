@@ -200,13 +200,15 @@ pub const VERSION: u32 = 3;
 
 // First, because the other modules use its macro.
 #[macro_use]
-mod testing;
+mod mutants;
 
 mod causes;
 mod client;
 #[cfg(feature = "codec")]
 pub mod codec;
 mod config;
+#[cfg(feature = "digest")]
+mod digest;
 mod error;
 mod event;
 mod id;
@@ -245,12 +247,12 @@ pub use io::{HardState, Input, Outcome, Output, Proposed, Recovered, Unloaded, W
 pub use log::{Entries, EntriesBuilder, Entry, Log, Payload};
 pub use membership::{Change, Configuration, Parts as ConfigurationParts, Step, Transition, quorum};
 pub use message::{AppendReply, Envelope, Message, MessageKind};
-pub use node::Node;
+pub use mutants::Rules;
+#[cfg(feature = "mutants")]
+pub use mutants::{Rule, RuleSet, edits};
+pub use node::{Node, Violation};
 pub use role::Role;
 pub use snapshot::Snapshot;
 pub use status::{PeerStatus, ProgressState, Status, Timer};
-#[cfg(feature = "mutants")]
-pub use testing::{Rule, RuleSet, edits};
-pub use testing::{Rules, Violation};
 pub use time::{Instant, Micros};
 pub use variant::Variant;

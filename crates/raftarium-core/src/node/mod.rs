@@ -1,12 +1,15 @@
 //! The node: handles inputs and returns outputs.
 
 mod inspect;
+mod invariants;
 mod lifecycle;
 mod outbox;
 mod reconfigure;
 pub(crate) mod recovery;
 #[cfg(feature = "serde")]
 mod serialize;
+
+pub use invariants::Violation;
 
 use crate::client::forwarding::ForwardedProposals;
 use crate::client::proposals::Proposals;

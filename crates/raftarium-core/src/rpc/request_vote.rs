@@ -1,6 +1,6 @@
 //! The RequestVote RPC at its receiver (figure 2). `role/candidate.rs` sends the requests.
 
-use crate::testing::deviations;
+use crate::mutants::deviations;
 use crate::{Event, LogId, Message, Node, NodeId, Term, TimerReason, VoteRefusal};
 
 /// The arguments of a RequestVote or a pre-vote.
