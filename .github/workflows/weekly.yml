@@ -26,7 +26,7 @@ jobs:
           - .ci/run
           - cargo xtask test --only sweeps --only ignored
           - cargo xtask test --only core --only instructions --only etcd --only release --only mistakes
-          - cargo xtask test --only translations --only docs --only advisories --only semver --only benches
+          - cargo xtask test --only translations --only docs --only advisories --only released --only benches
           - cargo xtask test --only small --only systems --only install
           - cargo xtask test --only dist --only stops --only measure
           - cargo xtask test --only dist --only latest-trunk --only firefox --only webkit
@@ -35,7 +35,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # `semver` compares with the last release.
+          # `released` compares with the last release.
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:

@@ -2,6 +2,7 @@
 
 mod native;
 mod output;
+mod released;
 mod stages;
 mod translations;
 

@@ -7,7 +7,7 @@ use anyhow::{Result, ensure};
 use xshell::Cmd;
 
 use super::output::{output_of, run_checked};
-use super::{NotRun, Stage, native, translations};
+use super::{NotRun, Stage, native, released, translations};
 use crate::shell::{cmd, sh, target};
 use crate::tools::prerequisites::Prerequisite::{self, Browser, Component, Node, Program, Protoc, Target};
 use crate::tools::prerequisites::{CPP, CURL, UNZIP, require};
@@ -22,7 +22,7 @@ pub(super) const TIERS: [(&str, &[Stage]); 4] = [
     ("only with --all", LONG_TIER),
 ];
 
-const LAST_RELEASE: &str = "7d8c38da";
+pub(super) const LAST_RELEASE: &str = "b1d6788c";
 
 const RUSTFMT: Prerequisite = Component("fmt", "rustfmt");
 const CLIPPY: Prerequisite = Component("clippy", "clippy");
@@ -75,7 +75,7 @@ const LONG_TIER: &[Stage] = &[
     ("translations", translations::check, &[GIT], "every text of the page has its German, as a release must"),
     ("docs", docs, &[CPP], "the documentation builds"),
     ("advisories", advisories, &[CURL, GIT], "cargo-deny finds no dependency with a known vulnerability"),
-    ("semver", semver, &[CPP, CURL, GIT], "cargo-semver-checks finds no break in the published libraries since the last release"),
+    ("released", released::check, &[CPP, GIT], "the programs, commands and options that the last release's guides show still work"),
     ("core", core, &[CLIPPY], "the core alone: with no feature, with each, and for bare metal"),
     ("small", native::nodes_without_features, &[], "`raftarium` runs a cluster without its default features"),
     ("instructions", instructions, &[], "the core needs at most 3 % more instructions for a commit than before"),
@@ -272,14 +272,6 @@ fn docs() -> Result<()> {
     // With the features of the tests, Cargo reuses the dependencies that clippy has checked.
     let doc = cmd!("cargo doc --workspace --no-deps --document-private-items --features raft-node/testing");
     run_checked(doc.env("RUSTDOCFLAGS", "-D warnings"))
-}
-
-fn semver() -> Result<()> {
-    pinned::install(&[&pinned::SEMVER_CHECKS])?;
-    // Without a package, it takes all libraries that may be published.
-    run_checked(cmd!(
-        "cargo semver-checks --workspace --baseline-rev {LAST_RELEASE} --release-type minor"
-    ))
 }
 
 fn examples() -> Result<()> {

@@ -100,16 +100,6 @@ pub(crate) const CARGO_FUZZ: Tool = Tool {
     ..DEFAULTS
 };
 
-pub(crate) const SEMVER_CHECKS: Tool = Tool {
-    package: "cargo-semver-checks",
-    programs: &["cargo-semver-checks"],
-    version: "0.51.0",
-    accepts_newer: true,
-    on_conda: false,
-    archive: "obi1kenobi/cargo-semver-checks/releases/download/v{version}/cargo-semver-checks-{target}.{tar.gz or zip}",
-    ..DEFAULTS
-};
-
 /// It is written in Go, so Cargo cannot compile it.
 pub(crate) const GRPCURL: Tool = Tool {
     programs: &["grpcurl"],
