@@ -61,7 +61,7 @@ impl Exported {
     /// # Panics
     /// Panics if an invariant is violated, with its name, the event and the reason.
     #[track_caller]
-    pub fn assert_lawful(&self) {
+    pub fn assert_no_violation(&self) {
         let cluster = self.play();
         let broken: Vec<_> = cluster
             .violations()

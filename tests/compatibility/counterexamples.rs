@@ -62,7 +62,7 @@ fn stored_run_violates_expected_invariant_if_its_raft_rule_is_disabled() {
             .violations()
             .next()
             .map(|(_, violation)| violation.invariant());
-        let expected = mutant(&rule).laws;
+        let expected = mutant(&rule).invariants;
         if !first.is_some_and(|invariant| expected.contains(&invariant)) {
             others.push(format!("{rule} breaks {first:?}, of {expected:?}"));
         }

@@ -128,7 +128,7 @@ test("client's answer is explained from the list of requests and from its log en
   await expect(why(lab)).toContainText("The client gets an answer: x = 5");
 });
 
-test("broken law is explained from its flag and from the list, even when it is in the future", long, async ({ lab, page }) => {
+test("broken invariant is explained from its flag and from the list, even when it is in the future", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const content = await readFile(new URL("broken.json", import.meta.url), "utf8");
   await drop(lab, [{ name: "broken.json", content }]);
@@ -142,7 +142,7 @@ test("broken law is explained from its flag and from the list, even when it is i
   const title = await why(lab).locator("h3").textContent();
   await page.keyboard.press("Escape");
   await page.locator("body").press("Home");
-  await lab.command("tab-laws").click();
+  await lab.command("tab-invariants").click();
   await lab.command("why-broken").click();
   await expect(why(lab).locator("h3")).toHaveText(title ?? "");
   await expect(why(lab).locator("[data-step]").nth(3)).toBeAttached();

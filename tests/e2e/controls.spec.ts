@@ -668,12 +668,12 @@ const AREAS: Record<string, Checks> = {
     },
   },
 
-  "broken laws": {
-    "open laws tab-laws see-event why-broken broken-back broken-forth switch-on": async ({ user, cluster, page }) => {
+  "broken invariants": {
+    "open laws tab-invariants see-event why-broken broken-back broken-forth switch-on": async ({ user, cluster, page }) => {
       const [chooser] = await Promise.all([page.waitForEvent("filechooser"), user.press("open")]);
       await chooser.setFiles({ name: "broken.json", mimeType: "application/json", buffer: Buffer.from(BROKEN) });
       await shows(page, "[data-node]", 5);
-      const broken = '[data-laws-broken]:not([data-laws-broken="0"])';
+      const broken = '[data-invariants-broken]:not([data-invariants-broken="0"])';
       await keys(page, "Home");
       await user.press("broken-forth");
       await shows(page, broken);
@@ -687,8 +687,8 @@ const AREAS: Record<string, Checks> = {
       await expect.poll(() => cluster.now()).toBe(at);
       await user.press("why-broken");
       await shows(page, "[data-why-panel]");
-      await user.press("tab-laws");
-      await shows(page, "[data-laws]");
+      await user.press("tab-invariants");
+      await shows(page, "[data-invariants]");
       await user.press("switch-on");
       await shows(page, `${broken}, .rule-off`, 0);
     },
@@ -1316,7 +1316,7 @@ const ELSEWHERE: Record<string, string> = {
 };
 
 /** These areas run only with `--all`. Other specs press their main controls daily. */
-const LONG = ["broken laws", "sharing", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
+const LONG = ["broken invariants", "sharing", "gallery", "rules", "search", "given logs", "phone", ...Object.keys(OTHER_PAGES)];
 /** The keyboard operates all areas with `--all`, and daily this one, which has the stage, a dialog, a field and a select. */
 const DAILY_WITH_KEYBOARD = "links, messages and the client";
 const isDaily = (area: string, device: string) => (device === "mouse" ? !LONG.includes(area) : area === DAILY_WITH_KEYBOARD);

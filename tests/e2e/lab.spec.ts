@@ -82,7 +82,7 @@ test("messages are drawn above the labels of the stage", async ({ lab, page }) =
 test("the status of the invariants keeps its words beside the tab of a node", async ({ lab, page }) => {
   await lab.open();
   await lab.inspect("A");
-  await expect(page.locator(".laws-standing > span[aria-hidden]").last()).toBeVisible();
+  await expect(page.locator(".invariants-summary > span[aria-hidden]").last()).toBeVisible();
 });
 
 test("an invalid command is refused with a sentence, and the cluster keeps running", async ({ lab, page }) => {

@@ -224,21 +224,21 @@ test("a run that is too long for a link is offered as a file", { tag: ["@chromiu
 
 const broken = () => readFile(new URL("broken.json", import.meta.url), "utf8");
 
-/** Expects the run to be paused where a law breaks, and every part of the page to say so. */
+/** Expects the run to be paused where an invariant breaks, and every part of the page to say so. */
 async function expectPausedAtViolation(lab: Lab): Promise<void> {
   await expect(lab.page.locator(".app")).toHaveAttribute("data-playing", "false");
-  await expect(lab.page.locator('[data-command="tab-laws"]')).toHaveAccessibleName("1 invariant broken");
+  await expect(lab.page.locator('[data-command="tab-invariants"]')).toHaveAccessibleName("1 invariant broken");
   await expect.poll(() => lab.clock()).toBe("0.484 s");
   await expect(lab.page.locator("[data-feed] li").first()).toContainText("Leader Completeness is broken");
   await expect(lab.page.locator("[data-caption]")).toContainText("Leader Completeness is broken");
-  await lab.command("tab-laws").click();
-  const invariant = lab.page.locator('[data-law="Leader Completeness"]');
+  await lab.command("tab-invariants").click();
+  const invariant = lab.page.locator('[data-invariant="Leader Completeness"]');
   await expect(invariant).toHaveAttribute("data-state", "broken");
   await expect(invariant).toContainText("broken");
-  await expect(lab.page.locator('[data-law][data-state="holds"]')).toHaveCount(13);
+  await expect(lab.page.locator('[data-invariant][data-state="holds"]')).toHaveCount(13);
 }
 
-test("a run that breaks a law opens at that event, from a file and from a link", long, async ({ lab, page, context }) => {
+test("a run that breaks an invariant opens at that event, from a file and from a link", long, async ({ lab, page, context }) => {
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await lab.open({ seed: "7", speed: "1" });
   await lab.leader();
@@ -252,7 +252,7 @@ test("a run that breaks a law opens at that event, from a file and from a link",
   await expectPausedAtViolation(lab);
 });
 
-test("the flag on the timeline and the laws tab lead to the event that breaks a law", long, async ({ lab, page }) => {
+test("the flag on the timeline and the invariants tab lead to the event that breaks an invariant", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await drop(lab, [{ name: "broken.json", content: await broken() }]);
   await expect.poll(() => lab.clock()).toBe("0.484 s");
@@ -267,19 +267,19 @@ test("the flag on the timeline and the laws tab lead to the event that breaks a 
   await page.mouse.click(flag.x + 5, flag.y + 4);
   await expect.poll(() => lab.clock()).toBe("0.484 s");
   await back();
-  await lab.command("tab-laws").click();
-  await expect(page.locator('[data-law][data-state="ahead"]')).toContainText("later in this run");
+  await lab.command("tab-invariants").click();
+  await expect(page.locator('[data-invariant][data-state="ahead"]')).toContainText("later in this run");
   await lab.command("see-event").click();
   await expect.poll(() => lab.clock()).toBe("0.484 s");
 });
 
-test("the laws tab shows that all laws hold, with their sections of the paper", long, async ({ lab, page }) => {
+test("the invariants tab shows that all invariants hold, with their sections of the paper", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
-  await expect(page.locator('[data-command="tab-laws"]')).toHaveAccessibleName("14 invariants hold");
-  await lab.command("tab-laws").click();
-  await expect(page.locator('[data-law][data-state="holds"]')).toHaveCount(14);
-  await expect(page.locator('[data-law="Election Safety"]')).toContainText("§5.2");
+  await expect(page.locator('[data-command="tab-invariants"]')).toHaveAccessibleName("14 invariants hold");
+  await lab.command("tab-invariants").click();
+  await expect(page.locator('[data-invariant][data-state="holds"]')).toHaveCount(14);
+  await expect(page.locator('[data-invariant="Election Safety"]')).toContainText("§5.2");
 });
 
 const STORED = new URL("../links/", import.meta.url);

@@ -84,7 +84,7 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
   /** Each control, and what makes it appear. */
   const controls: [string, (() => Promise<void>)?][] = [
     ['[data-node="B"] [data-disc]'], ["[data-client] .client-body"], ['[data-log="A"] [data-index]'], ['[data-command="step"]'],
-    ['[data-command="tab-settings"]'], ['[data-command="tab-laws"]'], ['[data-command="tab-feed"]'], ['[data-command="legend"]'],
+    ['[data-command="tab-settings"]'], ['[data-command="tab-invariants"]'], ['[data-command="tab-feed"]'], ['[data-command="legend"]'],
     ['[data-command="stop-leader"]'], ['[data-command="submit"]'], ["[data-timeline]"],
     ['[data-command="mend-all"]', () => lab.clickLink("A-C")],
     ['[data-command="details"]', () => lab.openMenu("C")],

@@ -163,7 +163,7 @@ export function places({ compact, query = "" }: { compact: boolean; query?: stri
   return [
     pausedLab(query),
     why,
-    ...["feed", "rules", "laws", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
+    ...["feed", "rules", "invariants", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
     unfoldedSettings(compact),
     legend,
     link,

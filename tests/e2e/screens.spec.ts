@@ -53,7 +53,7 @@ for (const nodes of [3, 5, 7, 9, 11]) {
 }
 
 for (const [size, viewport] of Object.entries(SIZES)) {
-  test(`nothing overlaps when laws, a bad file and a broken run are shown: ${size}`, long, async ({ lab, page }) => {
+  test(`nothing overlaps when invariants, a bad file and a broken run are shown: ${size}`, long, async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     const name = (state: string) => (theme: string) => `instrument-${size}-${theme}-${state}`;
     await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
@@ -61,19 +61,19 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await lab.leader();
     await lab.pauseAfter(400);
     await page.locator("body").press("l");
-    await look(lab, name("laws-hold"), 5);
+    await look(lab, name("invariants-hold"), 5);
     await drop(lab, [{ name: "a.json", content: "nonsense" }]);
     await look(lab, name("bad-file"), 5);
     await drop(lab, [{ name: "a.json", content: await readFile(new URL("broken.json", import.meta.url), "utf8") }]);
     if (size === "phone") {
       // The sheet closes, so that the opened run is in sight.
-      await expect(page.locator("[data-law]")).toHaveCount(0);
+      await expect(page.locator("[data-invariant]")).toHaveCount(0);
       await page.locator("body").press("l");
     }
-    await expect(page.locator('[data-law][data-state="broken"]')).toBeVisible();
+    await expect(page.locator('[data-invariant][data-state="broken"]')).toBeVisible();
     // Wait until everything has faded in.
     await page.waitForFunction(() => document.getAnimations().every(({ playState }) => playState !== "running"), null, { polling: 20 });
-    await look(lab, name("law-broken"), 5);
+    await look(lab, name("invariant-broken"), 5);
     await page.keyboard.press("Escape");
     await look(lab, name("broken"), 5);
     await lab.share("copy-link");

@@ -71,7 +71,7 @@ test("a run can be saved as a Rust test that contains the whole run", long, asyn
   const { name, bytes } = await download(page, () => lab.share("save-test"));
   const text = bytes.toString();
   expect(name).toBe("seed_2a.rs");
-  expect(text).toMatch(/^\/\/! A run that breaks no law\.\n/);
+  expect(text).toMatch(/^\/\/! A run that violates no invariant\.\n/);
   expect(text).toContain("#[test]\nfn seed_2a() {");
   expect(text).toContain(`"fingerprint": "${fingerprint}"`);
   await expect(page.locator("[data-notice]")).toContainText("Saved as seed_2a.rs");

@@ -15,7 +15,7 @@ const OFF: &[&str] = &[];
 #[test]
 fn a_forgotten_vote() {
     let run = Exported::read(RUN).without(OFF);
-    run.assert_lawful();
+    run.assert_no_violation();
 }
 
 /// The run.

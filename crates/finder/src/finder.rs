@@ -52,7 +52,7 @@ impl Finder {
     #[must_use]
     pub fn for_edits(request: &EditRequest) -> Self {
         let search = EditSearch::round(&request.edits, request.round);
-        Self::starting_with(Goal::AnyLaw, Phase::Edits(Box::new(search)))
+        Self::starting_with(Goal::AnyInvariant, Phase::Edits(Box::new(search)))
     }
 
     const fn starting_with(goal: Goal, phase: Phase) -> Self {

@@ -185,7 +185,7 @@ impl App {
         let has_more = lists_all_events || matches!(open, Panel::Spacetime | Panel::Metrics);
         let invariants = &self.shown.invariants;
         let invariant_status = html! {
-            <span class="laws-standing" data-laws-broken={invariants.broken().to_string()}>
+            <span class="invariants-summary" data-invariants-broken={invariants.broken().to_string()}>
                 { status_icon(invariants.broken() > 0) }
                 <span aria-hidden="true">{ short_invariant_status(invariants) }</span>
                 <span class="unseen">{ invariant_status(invariants) }</span>
@@ -204,7 +204,7 @@ impl App {
                     { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
                     { button("every-event", lists_all_events, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
                 }
-                { tab("tab-laws", Panel::Invariants, invariant_status) }
+                { tab("tab-invariants", Panel::Invariants, invariant_status) }
             </div>
         }
     }

@@ -25,7 +25,7 @@ pub fn invariant_description(invariant: Invariant) -> &'static str {
 
 pub fn goal(goal: Goal) -> &'static str {
     match goal {
-        Goal::Law(invariant) => invariant_name(invariant),
+        Goal::Invariant(invariant) => invariant_name(invariant),
         _ => story::goal_says(goal, language()),
     }
 }

@@ -150,7 +150,7 @@ fn rule(name: &str) -> Result<DisabledRule, String> {
 }
 
 fn invariant(name: &str) -> Result<Invariant, String> {
-    let is_named = |invariant: &Invariant| Goal::Law(*invariant).to_string() == name;
+    let is_named = |invariant: &Invariant| Goal::Invariant(*invariant).to_string() == name;
     let found = Invariant::ALL.into_iter().find(is_named);
     found.ok_or_else(|| condition::unknown_invariant(name))
 }

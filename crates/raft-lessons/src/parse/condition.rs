@@ -157,7 +157,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
             .ok_or("write the whole condition: `law election-safety broken`")?;
         let invariant = Invariant::ALL
             .into_iter()
-            .find(|invariant| Goal::Law(*invariant).to_string() == name);
+            .find(|invariant| Goal::Invariant(*invariant).to_string() == name);
         ConditionPart::Broken(invariant.ok_or_else(|| unknown_invariant(name))?)
     } else if words.take("found") {
         ConditionPart::Situation(Goal::parse(&words.rest()).map_err(|error| error.to_string())?)
@@ -174,7 +174,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
 
 /// Returns the error message for an unknown invariant.
 pub(super) fn unknown_invariant(name: &str) -> String {
-    let invariants = Invariant::ALL.map(|invariant| Goal::Law(invariant).to_string());
+    let invariants = Invariant::ALL.map(|invariant| Goal::Invariant(invariant).to_string());
     let suggestion = suggest::closest(name, invariants.iter().map(String::as_str));
     let all = format!("the laws are {}", invariants.join(", "));
     format!(

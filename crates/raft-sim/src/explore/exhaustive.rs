@@ -37,9 +37,9 @@ use raft::{HaltReason, RecoverError, Rules};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Broken {
     /// An invariant of the cluster is violated.
-    Law(Violation),
+    Invariant(Violation),
     /// An internal invariant of a node is violated.
-    Invariant(raft::Violation),
+    Internal(raft::Violation),
     /// A node cannot restart from the data on its disk.
     Unrecoverable(RecoverError),
     /// A node halted although its disk did not fail.
@@ -51,8 +51,8 @@ impl Broken {
     #[must_use]
     pub const fn invariant(&self) -> Option<Invariant> {
         match self {
-            Self::Law(violation) => Some(violation.invariant()),
-            Self::Invariant(_) | Self::Unrecoverable(_) | Self::Halted(_) => None,
+            Self::Invariant(violation) => Some(violation.invariant()),
+            Self::Internal(_) | Self::Unrecoverable(_) | Self::Halted(_) => None,
         }
     }
 
@@ -60,7 +60,7 @@ impl Broken {
     /// must also be the same.
     fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Law(ours), Self::Law(theirs)) => ours.invariant() == theirs.invariant(),
+            (Self::Invariant(ours), Self::Invariant(theirs)) => ours.invariant() == theirs.invariant(),
             (ours, theirs) => std::mem::discriminant(ours) == std::mem::discriminant(theirs),
         }
     }

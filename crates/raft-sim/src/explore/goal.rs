@@ -17,9 +17,9 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Goal {
     /// At least one invariant is violated, no matter which.
-    AnyLaw,
+    AnyInvariant,
     /// This invariant is violated.
-    Law(Invariant),
+    Invariant(Invariant),
     /// Several candidates split the votes of a term, and none of them wins (§5.2).
     SplitVote,
     /// A leader is elected while another node is still leader of an earlier term (§8).
@@ -66,7 +66,7 @@ const LOOK_BACK_RECORDS: usize = 8_000;
 impl Goal {
     /// All goals except those for a single invariant.
     pub const SITUATIONS: [Self; 16] = [
-        Self::AnyLaw,
+        Self::AnyInvariant,
         Self::SplitVote,
         Self::TwoLeaders,
         Self::Rollback,
@@ -88,7 +88,7 @@ impl Goal {
     pub fn all() -> impl Iterator<Item = Self> {
         Self::SITUATIONS
             .into_iter()
-            .chain(Invariant::ALL.into_iter().map(Self::Law))
+            .chain(Invariant::ALL.into_iter().map(Self::Invariant))
     }
 
     /// Parses the name of a goal, for example `split-vote` or `election-safety`.
@@ -114,8 +114,8 @@ impl Goal {
     #[must_use]
     pub const fn says(&self) -> &'static str {
         match self {
-            Self::AnyLaw => "an invariant is violated",
-            Self::Law(invariant) => invariant.says(),
+            Self::AnyInvariant => "an invariant is violated",
+            Self::Invariant(invariant) => invariant.says(),
             Self::SplitVote => "several candidates split the votes, and none of them wins",
             Self::TwoLeaders => "a leader is elected while another node still thinks that it is the leader",
             Self::Rollback => "a node removes entries from its log",
@@ -139,15 +139,15 @@ impl Goal {
     /// Returns `true` if the goal is a violated invariant.
     #[must_use]
     pub const fn is_invariant(&self) -> bool {
-        matches!(self, Self::AnyLaw | Self::Law(_))
+        matches!(self, Self::AnyInvariant | Self::Invariant(_))
     }
 
     /// Returns `true` if this violation meets the goal.
     #[must_use]
     pub fn is_met_by(&self, violation: &Violation) -> bool {
         match self {
-            Self::AnyLaw => true,
-            Self::Law(invariant) => violation.invariant() == *invariant,
+            Self::AnyInvariant => true,
+            Self::Invariant(invariant) => violation.invariant() == *invariant,
             _ => false,
         }
     }
@@ -229,8 +229,8 @@ impl Goal {
                 matches!(event, Event::MembershipAppended { configuration, .. } if configuration.is_joint())
             }
             Self::ChangeUndone => matches!(event, Event::MembershipReverted { .. }),
-            Self::AnyLaw
-            | Self::Law(_)
+            Self::AnyInvariant
+            | Self::Invariant(_)
             | Self::Installed
             | Self::Superseded
             | Self::OutcomeUnknown
@@ -337,10 +337,10 @@ fn was_on_a_majority(cluster: &Cluster, record: &Record, first: LogId, last: Log
 impl fmt::Display for Goal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Law(invariant) => {
+            Self::Invariant(invariant) => {
                 return f.write_str(&invariant.name().to_ascii_lowercase().replace(' ', "-"));
             }
-            Self::AnyLaw => "any-law",
+            Self::AnyInvariant => "any-law",
             Self::SplitVote => "split-vote",
             Self::TwoLeaders => "two-leaders",
             Self::Rollback => "rollback",

@@ -37,7 +37,7 @@ pub struct Mutant {
     pub says: &'static str,
     german: &'static str,
     /// Invariants that may be violated without the rule, the most likely first. Empty if `equivalent` is set.
-    pub laws: &'static [Invariant],
+    pub invariants: &'static [Invariant],
     /// Reason why no invariant can be violated without the rule, if that is the case.
     pub equivalent: Option<&'static str>,
 }
@@ -56,7 +56,7 @@ const CORE_RULE_COUNT: usize = Rules::RULES.len();
 const MUTANT_COUNT: usize = CORE_RULE_COUNT + HostRules::RULES.len();
 
 const MUTANTS: [Mutant; MUTANT_COUNT] = {
-    let (name, part, german, laws, equivalent) = table::ROWS[0];
+    let (name, part, german, invariants, equivalent) = table::ROWS[0];
     let (section, says) = ("", "");
     let mut mutants = [Mutant {
         name,
@@ -64,20 +64,20 @@ const MUTANTS: [Mutant; MUTANT_COUNT] = {
         section,
         says,
         german,
-        laws,
+        invariants,
         equivalent,
     }; MUTANT_COUNT];
     let mut index = 0;
     while index < MUTANT_COUNT {
         let Rule { section, says, .. } = rule(index);
-        let (name, part, german, laws, equivalent) = table::ROWS[index];
+        let (name, part, german, invariants, equivalent) = table::ROWS[index];
         mutants[index] = Mutant {
             name,
             part,
             section,
             says,
             german,
-            laws,
+            invariants,
             equivalent,
         };
         index += 1;
@@ -199,7 +199,7 @@ mod tests {
     fn mutant_lists_invariants_or_explains_why_none_is_violated() {
         for mutant in Mutant::ALL {
             assert_eq!(
-                mutant.laws.is_empty(),
+                mutant.invariants.is_empty(),
                 mutant.equivalent.is_some(),
                 "{}",
                 mutant.name

@@ -338,7 +338,7 @@ impl Shrink {
         let Some(given) = result else { return false };
         self.before = given.sizes();
         if let Some((violation, first)) = given.violation {
-            self.goal = Goal::Law(violation.invariant());
+            self.goal = Goal::Invariant(violation.invariant());
             // If other violations come before this one in the given run, `kind` is `None`: the smaller run
             // may violate the invariant in any way, and may also have earlier violations.
             self.kind = first.then(|| discriminant(&violation));

@@ -163,7 +163,7 @@ pub fn rust_test(recording: &Recording, goal: &Goal, name: &str) -> String {
          #[test]\n\
          fn {name}() {{\n    \
              let run = Exported::read(RUN).without(OFF);\n    \
-             {shows}run.assert_lawful();\n\
+             {shows}run.assert_no_violation();\n\
          }}\n\
          \n\
          /// The run.\n\
@@ -190,7 +190,7 @@ fn headline(cluster: Option<&Cluster>, goal: &Goal, off: &[String]) -> String {
                 invariant.says()
             )
         }
-        Some(None) => format!("A run{without} that breaks no law."),
+        Some(None) => format!("A run{without} that violates no invariant."),
         None => format!("A run{without} in which {}.", goal.says()),
     }
 }
@@ -272,15 +272,15 @@ mod tests {
     fn exported_test_of_correct_run_has_heading_without_violation() {
         let mut run = crate::Run::new(Settings::plain(), 7).unwrap();
         run.advance_to(crate::Instant(400_000));
-        let test = rust_test(&run.recording(), &Goal::AnyLaw, "seed_7");
-        assert_eq!(test.lines().next(), Some("//! A run that breaks no law."));
+        let test = rust_test(&run.recording(), &Goal::AnyInvariant, "seed_7");
+        assert_eq!(test.lines().next(), Some("//! A run that violates no invariant."));
     }
 
     #[test]
     fn exported_test_of_an_edited_run_has_a_summary_and_new_fingerprint() {
         let mut recording = crate::explore::generate::recording(3);
         recording.seed += 1;
-        let test = rust_test(&recording, &Goal::AnyLaw, "edited_run");
+        let test = rust_test(&recording, &Goal::AnyInvariant, "edited_run");
         let fingerprint = recording.play().unwrap().recording.fingerprint;
         assert!(test.contains(&fingerprint.to_string()));
         assert!(!story(&recording).is_empty());

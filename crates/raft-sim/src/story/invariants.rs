@@ -70,8 +70,8 @@ pub const fn invariant_says(invariant: Invariant, language: Language) -> &'stati
 #[must_use]
 pub const fn goal_says(goal: Goal, language: Language) -> &'static str {
     let german = match goal {
-        Goal::Law(invariant) => return invariant_says(invariant, language),
-        Goal::AnyLaw => "ein Gesetz wird gebrochen",
+        Goal::Invariant(invariant) => return invariant_says(invariant, language),
+        Goal::AnyInvariant => "eine Invariante wird verletzt",
         Goal::SplitVote => "die Stimmen verteilen sich auf mehrere Kandidaten, und keiner gewinnt",
         Goal::TwoLeaders => {
             "ein Leader wird gewählt, während sich ein anderer Knoten noch für den Leader hält"

@@ -343,12 +343,12 @@ const fn wrong_answer(language: Language, why: WrongAnswer) -> &'static str {
 impl fmt::Display for Broken {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Law(violation) => write!(
+            Self::Invariant(violation) => write!(
                 f,
                 "{} is broken: {violation:?}",
                 invariant_name(violation.invariant(), Language::English)
             ),
-            Self::Invariant(violation) => write!(f, "{violation}"),
+            Self::Internal(violation) => write!(f, "{violation}"),
             Self::Unrecoverable(error) => write!(f, "a node cannot restart: {error}"),
             Self::Halted(why) => write!(f, "a node has halted: {why:?}"),
         }

@@ -19,7 +19,7 @@ fn safety_holds_if_any_node_may_start_an_election() {
         .unwrap();
         while !run.advance(u64::MAX) {}
         let is_harmless = |failure: &&Failure| match failure {
-            Failure::Law { violation, .. } => violation.invariant() == Invariant::Liveness,
+            Failure::Invariant { violation, .. } => violation.invariant() == Invariant::Liveness,
             Failure::Dead { .. } => true,
             _ => false,
         };

@@ -85,7 +85,7 @@ fn broken(off: fn(&mut Rules)) -> Vec<Invariant> {
     let runs = (0..40).map(|number| swarm(number, |settings| off(&mut settings.rules)));
     let failures: Vec<_> = runs.flat_map(|run| run.failures().to_vec()).collect();
     let invariants = failures.iter().filter_map(|failure| match failure {
-        Failure::Law { violation, .. } => Some(violation.invariant()),
+        Failure::Invariant { violation, .. } => Some(violation.invariant()),
         _ => None,
     });
     invariants.collect()

@@ -164,7 +164,7 @@ fn shrunk_run_still_runs_figure_2_only() {
     let failed = runs
         .find(|run| run.cluster().violations().next().is_some())
         .unwrap();
-    let mut shrink = Shrink::new(failed.recording(), Goal::AnyLaw).unwrap();
+    let mut shrink = Shrink::new(failed.recording(), Goal::AnyInvariant).unwrap();
     shrink.run();
     assert!(shrink.after().actions < shrink.before().actions / 2);
     let cluster = shrink.recording().replay().unwrap();

@@ -28,7 +28,7 @@ fn assert_found(rule: &str, first: u64, invariant: Invariant) {
     let found = (first..first + 1_000).find_map(|n| Some((n, failures(n, true).first()?.clone())));
     let (n, failure) = found.expect("a run fails");
     println!("run {n}: {failure:?}");
-    assert!(matches!(failure, Failure::Law { violation, .. } if violation.invariant() == invariant));
+    assert!(matches!(failure, Failure::Invariant { violation, .. } if violation.invariant() == invariant));
     assert_eq!(failures(n, false), []);
 }
 

@@ -24,14 +24,14 @@ fn without_checking_logs(goal: Goal) -> Search {
 
 #[test]
 fn run_found_by_search_ends_at_the_violation_and_replays_exactly() {
-    let found = find(without_checking_logs(Goal::AnyLaw), 10_000).expect("an invariant is violated");
+    let found = find(without_checking_logs(Goal::AnyInvariant), 10_000).expect("an invariant is violated");
     let replayed = found.recording.replay().unwrap();
     let broken: Vec<_> = replayed.violations().map(|(event, _)| event).collect();
     assert_eq!(broken.first(), Some(&found.event));
     assert_eq!(replayed.events(), found.events);
     assert_eq!(replayed.stamp().at, found.at);
     assert!(
-        find(without_checking_logs(Goal::AnyLaw), 777) == Some(found),
+        find(without_checking_logs(Goal::AnyInvariant), 777) == Some(found),
         "however it is sliced"
     );
 }
@@ -54,8 +54,8 @@ fn search_finds_every_common_situation() {
 /// of its events.
 #[test]
 fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
-    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("an invariant is violated");
-    let mut shrink = Shrink::new(found.recording.clone(), Goal::AnyLaw).unwrap();
+    let found = find(without_checking_logs(Goal::AnyInvariant), u64::MAX).expect("an invariant is violated");
+    let mut shrink = Shrink::new(found.recording.clone(), Goal::AnyInvariant).unwrap();
     assert_eq!(shrink.run(), shrink::ShrinkProgress::Done);
     let (before, after) = (shrink.before(), shrink.after());
     println!(
@@ -70,7 +70,7 @@ fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
     let replayed = shrink.recording().replay().unwrap();
     let (event, violation) = replayed.violations().next().expect("broken");
     assert_eq!(
-        (Some(event), Goal::Law(violation.invariant())),
+        (Some(event), Goal::Invariant(violation.invariant())),
         (shrink.event(), shrink.goal())
     );
     let mut sound = Replay::of(shrink.recording(), |settings| settings.rules = Rules::ALL).unwrap();
@@ -80,9 +80,9 @@ fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
 
 #[test]
 fn shrinking_in_steps_gives_the_same_recording() {
-    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("an invariant is violated");
+    let found = find(without_checking_logs(Goal::AnyInvariant), u64::MAX).expect("an invariant is violated");
     let shrink = || {
-        Shrink::new(found.recording.clone(), Goal::AnyLaw)
+        Shrink::new(found.recording.clone(), Goal::AnyInvariant)
             .unwrap()
             .within(2_000_000)
     };
@@ -102,7 +102,7 @@ fn shrinking_in_steps_gives_the_same_recording() {
 #[test]
 fn run_that_does_not_meet_the_goal_is_not_shrunk() {
     let recording = raft_sim::generate::recording(3);
-    let mut shrink = Shrink::new(recording.clone(), Goal::Law(Invariant::ElectionSafety)).unwrap();
+    let mut shrink = Shrink::new(recording.clone(), Goal::Invariant(Invariant::ElectionSafety)).unwrap();
     assert_eq!(shrink.run(), shrink::ShrinkProgress::NotMet);
     assert_eq!(shrink.recording(), &recording);
 }
@@ -140,7 +140,7 @@ fn shrinking_a_run_with_liveness_violation_keeps_all_nodes_running() {
     let within = Micros::from_millis(100);
     run.act(Action::AwaitLife { within }).unwrap();
     run.advance_to(Instant(200_000));
-    let mut shrink = Shrink::new(run.recording(), Goal::AnyLaw).unwrap();
+    let mut shrink = Shrink::new(run.recording(), Goal::AnyInvariant).unwrap();
     let mut actions = Vec::new();
     while shrink.step(1) == shrink::ShrinkProgress::Shrinking {
         if shrink.recording().actions == actions {
@@ -151,7 +151,7 @@ fn shrinking_a_run_with_liveness_violation_keeps_all_nodes_running() {
         let (running, _) = cluster.running_and_majority();
         assert_eq!(running, cluster.settings().nodes, "{actions:?}");
     }
-    assert_eq!(shrink.goal(), Goal::Law(Invariant::Liveness));
+    assert_eq!(shrink.goal(), Goal::Invariant(Invariant::Liveness));
     assert!(actions.len() < 5, "{actions:?}");
 }
 

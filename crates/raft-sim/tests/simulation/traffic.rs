@@ -326,7 +326,7 @@ fn faults_neither_repeat_nor_lose_a_confirmed_write() {
 fn write_that_is_applied_twice_is_found_shrunk_and_exported() {
     let mut settings = usual();
     settings.host_rules.commands_done_once = false;
-    let goal = Goal::Law(Invariant::ExactlyOnce);
+    let goal = Goal::Invariant(Invariant::ExactlyOnce);
     let mut shrink = Shrink::new(run_with_faults(settings, 0).recording(), goal)
         .unwrap()
         .within(300_000);

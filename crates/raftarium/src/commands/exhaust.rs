@@ -210,7 +210,7 @@ fn print(report: &Report, seconds: f64, stop: &Stop) {
 }
 
 fn format_violation(broken: &Broken) -> String {
-    if let Broken::Law(violation) = broken {
+    if let Broken::Invariant(violation) = broken {
         let title = invariant_title(violation.invariant().name());
         return format!("{title}: {}", raft_sim::story::broken(violation));
     }
@@ -220,13 +220,13 @@ fn format_violation(broken: &Broken) -> String {
 /// Describes a violation in one sentence. The JSON output contains this sentence.
 fn describe(broken: &Broken) -> String {
     match broken {
-        Broken::Law(violation) => format!(
+        Broken::Invariant(violation) => format!(
             "{} is broken: {}",
             violation.invariant().name(),
             raft_sim::story::broken(violation)
         ),
         Broken::Halted(why) => format!("a node has halted: {why}"),
-        Broken::Invariant(_) | Broken::Unrecoverable(_) => broken.to_string(),
+        Broken::Internal(_) | Broken::Unrecoverable(_) => broken.to_string(),
     }
 }
 

@@ -105,7 +105,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
         return Err(Error::Interrupted);
     }
     if step == ShrinkProgress::NotMet {
-        return Err(Error::Usage(if args.goal == Goal::AnyLaw {
+        return Err(Error::Usage(if args.goal == Goal::AnyInvariant {
             "this run violates no invariant: choose what the small run must show, for example --goal split-vote"
                 .to_owned()
         } else {

@@ -38,7 +38,7 @@ pub(crate) fn explanation(record: &Record) -> String {
 
 fn describe(failure: &Failure) -> String {
     match failure {
-        Failure::Law { violation, .. } => raft_sim::story::broken(violation),
+        Failure::Invariant { violation, .. } => raft_sim::story::broken(violation),
         Failure::Dead { lacks, .. } => {
             format!("all faults were repaired, and the cluster still lacked {lacks}")
         }
@@ -63,7 +63,7 @@ impl Finding {
             events: cluster.events(),
         };
         match failure {
-            Failure::Law { event, violation } => {
+            Failure::Invariant { event, violation } => {
                 finding.invariant = violation.invariant().name().to_owned();
                 finding.event = Some(event.0);
                 if let Some(record) = cluster.journal().get(*event) {

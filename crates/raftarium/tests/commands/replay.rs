@@ -45,11 +45,11 @@ fn violation_is_printed_with_its_event_and_gives_exit_status_1() {
     assert_eq!(json["fingerprint"], recording.fingerprint.to_string());
     assert_eq!(json["agrees"], true);
     let event = json["broken"][0]["event"].as_u64().expect("an event");
-    let invariant = json["broken"][0]["law"].as_str().expect("a law");
+    let invariant = json["broken"][0]["law"].as_str().expect("an invariant");
     assert!(
         !json["held"]
             .as_array()
-            .expect("laws")
+            .expect("invariants")
             .iter()
             .any(|held| held == invariant)
     );

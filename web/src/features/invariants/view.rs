@@ -34,12 +34,12 @@ pub fn rule_off(mutant: &'static Mutant, onenable: Option<&Callback<MouseEvent>>
 #[component]
 pub fn InvariantsPanel(props: &InvariantsProps) -> Html {
     html! {
-        <div class="laws" data-laws="">
+        <div class="invariants" data-invariants="">
             { for props.view.deviations.switches.iter().map(|mutant| html! {
                 <p class="rule-off-row" data-rule-off={mutant.name}>{ rule_off(mutant, props.onenable.as_ref()) }</p>
             }) }
             <p class="quiet">{ i18n::invariants_help(props.view.broken(), props.view.rows.len()) }</p>
-            <ol class="law-rows">
+            <ol class="invariant-rows">
                 { for props.view.rows.iter().map(|row| invariant(row, &props.onseek)) }
             </ol>
         </div>
@@ -81,11 +81,11 @@ fn invariant(row: &InvariantRow, onseek: &Callback<EventId>) -> Html {
         None => ("holds", i18n::HOLDS),
     };
     html! {
-        <li key={invariant.name()} class="law" data-law={invariant.name()} data-state={state}>
+        <li key={invariant.name()} class="invariant" data-invariant={invariant.name()} data-state={state}>
             { status_icon(row.is_broken()) }
             <div>
-                <h3>{ i18n::invariant_name(invariant) }{ " " }<span class="law-word">{ word.now() }</span></h3>
-                <p class="law-says">{ i18n::invariant_description(invariant) }{ " (" }{ i18n::section(invariant.section()) }{ ")" }</p>
+                <h3>{ i18n::invariant_name(invariant) }{ " " }<span class="invariant-word">{ word.now() }</span></h3>
+                <p class="invariant-says">{ i18n::invariant_description(invariant) }{ " (" }{ i18n::section(invariant.section()) }{ ")" }</p>
                 { for broken.map(|row| violation_view(row, onseek)) }
             </div>
         </li>
@@ -101,7 +101,7 @@ fn violation_view(row: &BrokenRow, onseek: &Callback<EventId>) -> Html {
         text.push_str(&i18n::broken_by(by));
     }
     html! {
-        <div class="law-how">
+        <div class="invariant-how">
             <p>{ text }{ "." }</p>
             <p class="quiet">
                 <button type="button" class="button" data-command="see-event" data-event={event.0.to_string()}

@@ -129,7 +129,7 @@ impl Find {
     fn goals(&self) -> Html {
         let goals = |invariants: bool| {
             Goal::all()
-                .filter(move |goal| matches!(goal, Goal::Law(_)) == invariants)
+                .filter(move |goal| matches!(goal, Goal::Invariant(_)) == invariants)
                 .map(|goal| {
                     let name = goal.to_string();
                     choice(&name, i18n::goal(goal), name == self.task.request.goal)

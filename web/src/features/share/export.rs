@@ -173,7 +173,7 @@ impl Export {
         let recording = lab.recording();
         // The file is named after its Rust module, whose name cannot contain a hyphen.
         let name = format!("seed_{:x}", recording.seed);
-        let test = raft_sim::export::rust_test(&recording, &Goal::AnyLaw, &name);
+        let test = raft_sim::export::rust_test(&recording, &Goal::AnyInvariant, &name);
         self.download(&(name + ".rs"), files::blob("text/x-rust", &test), lab);
     }
 

@@ -200,7 +200,8 @@ fn choice_is_no_action() {
             .says
     );
     assert!(
-        raft_sim::export::rust_test(&lab.recording(), &raft_sim::goal::Goal::AnyLaw, "a").contains("igure")
+        raft_sim::export::rust_test(&lab.recording(), &raft_sim::goal::Goal::AnyInvariant, "a")
+            .contains("igure")
     );
 }
 

@@ -135,7 +135,7 @@ impl Facts {
                 read_requested.unwrap_or_default(),
             ));
         }
-        observation.broken.clone().or(broken.map(Broken::Law))
+        observation.broken.clone().or(broken.map(Broken::Invariant))
     }
 }
 
@@ -151,7 +151,7 @@ impl Facts {
             .lost_entries
             .then(|| self.holders.check(observation.node, holds))
             .flatten();
-        violation.map(Broken::Law)
+        violation.map(Broken::Invariant)
     }
 }
 
@@ -166,5 +166,5 @@ pub(super) fn check_durability(
     let holds = |voter| holds(voter, commit.index, commit.hash);
     committed
         .by_leader(observation.node, commit.index, |_| None, members, holds)
-        .map(Broken::Law)
+        .map(Broken::Invariant)
 }

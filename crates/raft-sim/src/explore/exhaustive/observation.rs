@@ -60,7 +60,7 @@ impl Observation {
     }
 
     fn keep_first_violation(&mut self, violation: Option<Violation>) {
-        self.broken = self.broken.take().or(violation.map(Broken::Law));
+        self.broken = self.broken.take().or(violation.map(Broken::Invariant));
     }
 
     /// Checks a sent message against the term and the vote on the sender's disk.
@@ -93,7 +93,7 @@ impl Observation {
     /// Checks the internal invariants of the core. Only for correct Raft: if a rule is off, the search looks
     /// for a violated invariant of the cluster instead.
     pub(super) fn check_internal_invariants(&mut self, node: &Node) {
-        let invariant = node.check_invariants().err().map(Broken::Invariant);
+        let invariant = node.check_invariants().err().map(Broken::Internal);
         let halted = node.halted().map(Broken::Halted);
         self.broken = self.broken.take().or(invariant).or(halted);
     }

@@ -14,7 +14,7 @@ use raft::Instant;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// An invariant was violated.
-    Law {
+    Invariant {
         /// Journal record that reports the violation.
         event: EventId,
         /// Details of the violation.
@@ -108,7 +108,7 @@ impl FaultRun {
                     None
                 }
                 (EventKind::Broken(violation), _) => {
-                    self.failures.push(Failure::Law {
+                    self.failures.push(Failure::Invariant {
                         event: record.id,
                         violation: *violation,
                     });

@@ -138,7 +138,7 @@ pub(super) const ROWS: [Row; super::MUTANT_COUNT] = [
     ("pre_vote_keeps_term", RuleOwner::Core, "eine Vorabstimmung erhöht bei keinem Knoten den Term",
         &[Invariant::Liveness], None),
     ("transfer_waits_for_catch_up", RuleOwner::Core, "ein Leader übergibt die Führung erst, wenn der andere Knoten alle Einträge hat",
-        &[], Some("a node that takes over too early starts an ordinary election: this may cost time, but breaks no law")),
+        &[], Some("a node that takes over too early starts an ordinary election: this may cost time, but violates no invariant")),
     ("change_takes_effect_on_append", RuleOwner::Core, "neue Mitglieder gelten, sobald sie im Log stehen, nicht erst nach dem Commit",
         &[Invariant::CommittedIsDurable, Invariant::ElectionSafety, Invariant::LeaderCompleteness], None),
     ("change_reverted_on_truncation", RuleOwner::Core, "wird eine Änderung der Mitglieder aus dem Log entfernt, gelten wieder die alten",

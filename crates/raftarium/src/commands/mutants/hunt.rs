@@ -193,7 +193,7 @@ impl<'a> MutantSearch<'a> {
             .find(|invariant| invariant.name() == finding.invariant);
         let shrink = invariant
             .filter(|_| event.is_some())
-            .and_then(|invariant| Shrink::new(recording.clone(), Goal::Law(invariant)).ok());
+            .and_then(|invariant| Shrink::new(recording.clone(), Goal::Invariant(invariant)).ok());
         if let Some(shrink) = shrink {
             let mut shrink = shrink.within(SHRINK_EVENTS_MAX);
             while shrink.step(EVENTS_PER_SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}

@@ -37,7 +37,7 @@ pub(super) fn list(rules: &[&'static Mutant], common: &CommonOptions) {
             part: part_name(rule.part),
             section: rule.section,
             says: rule.says,
-            invariants: rule.laws.iter().map(|invariant| invariant.name()).collect(),
+            invariants: rule.invariants.iter().map(|invariant| invariant.name()).collect(),
             equivalent: rule.equivalent,
         };
         let rules: Vec<_> = rules.iter().map(listed).collect();
