@@ -28,6 +28,9 @@ fn safety_holds_if_any_node_may_start_an_election() {
             .iter()
             .filter(|failure| !is_harmless(failure))
             .collect();
-        assert!(safety_failures.is_empty(), "storm {number}: {safety_failures:?}");
+        assert!(
+            safety_failures.is_empty(),
+            "fault run {number}: {safety_failures:?}"
+        );
     }
 }

@@ -18,8 +18,8 @@ fn swarm(number: u64, change: impl FnOnce(&mut Settings)) -> FaultRun {
 fn cluster_keeps_all_invariants_and_recovers_from_faults() {
     for number in sweep::sample(0..20) {
         let run = FaultRun::run(number, MINUTE);
-        assert_eq!(run.failures(), [], "storm {number}");
-        assert_eq!(run.outcome(), FaultRunOutcome::Held, "storm {number}");
+        assert_eq!(run.failures(), [], "fault run {number}");
+        assert_eq!(run.outcome(), FaultRunOutcome::Held, "fault run {number}");
         assert!(!run.recoveries().is_empty());
     }
 }
@@ -30,7 +30,7 @@ fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
     let mut tally = FaultRunSummary::default();
     for number in (0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100) {
         let run = swarm(number, |_| {});
-        assert_eq!(run.failures(), [], "storm {number}");
+        assert_eq!(run.failures(), [], "fault run {number}");
         tally.count(&run);
     }
     let missed: Vec<_> = tally.missed().map(CoverageMark::name).collect();

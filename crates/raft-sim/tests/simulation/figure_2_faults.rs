@@ -36,7 +36,7 @@ fn fault_runs_keep_all_invariants_and_cover_every_situation_but_leases() {
     let of_leases = [
         CoverageMark::ReadUnderLease,
         CoverageMark::ReadWhenDeposed,
-        CoverageMark::PatienceUnderLease,
+        CoverageMark::TimeoutsUnderLease,
         CoverageMark::RestartUnderLease,
     ];
     assert_eq!(tally.missed().collect::<Vec<_>>(), of_leases);

@@ -32,7 +32,7 @@ fn fault_runs_are_linearizable() {
         assert_eq!(
             check(&history, BUDGET),
             LinearizabilityOutcome::Held,
-            "storm {number}"
+            "fault run {number}"
         );
     }
     assert!(requests > 34 * runs, "only {requests} requests say little");

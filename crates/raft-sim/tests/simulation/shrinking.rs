@@ -43,7 +43,7 @@ fn search_finds_every_common_situation() {
     let rare = |goal: &Goal| goal.is_invariant() || matches!(goal, Goal::Overwritten | Goal::SessionExpired);
     for goal in Goal::SITUATIONS.into_iter().filter(|goal| !rare(goal)) {
         let Some(found) = find(Search::new(goal, 0..60, HALF_A_MINUTE), u64::MAX) else {
-            panic!("no {goal} in 60 storms");
+            panic!("no {goal} in 60 fault runs");
         };
         let replayed = found.recording.replay().unwrap();
         assert_eq!(goal.met(&replayed, found.event), Some(found.event), "{goal}");

@@ -151,7 +151,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
         not_caught,
         rows: &rows,
         correct_events: correct.totals.events,
-        correct_runs: correct.totals.storms,
+        correct_runs: correct.totals.runs,
         correct_findings: &correct.findings,
         seconds: progress.elapsed_seconds(),
     };

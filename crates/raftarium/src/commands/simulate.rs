@@ -103,7 +103,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
     let mut progress = Progress::of(Some(runs), "runs");
     let mut results = Results::new(batch.plan.clone());
     for numbers in [batch.numbers.clone(), corners.clone()] {
-        let (done_before, events_before) = (results.totals.storms, results.totals.events);
+        let (done_before, events_before) = (results.totals.runs, results.totals.events);
         let part = Batch {
             numbers,
             events_max: batch
@@ -112,7 +112,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             ..batch.clone()
         };
         let part = part.run(stop, |part, events| {
-            let done = done_before + part.totals.storms;
+            let done = done_before + part.totals.runs;
             let share_of_runs = done as f64 / runs.max(1) as f64;
             let share_of_budget = batch
                 .events_max
@@ -146,7 +146,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             interrupted,
             seconds,
             events_a_second: results.totals.events as f64 / seconds,
-            runs_a_second: results.totals.storms as f64 / seconds,
+            runs_a_second: results.totals.runs as f64 / seconds,
             reproductions: &reproductions,
             error: error.as_ref(),
             results: &results,
@@ -157,7 +157,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             "{seconds:.1} s on {}: {}, {}",
             pluralize(batch.jobs.get() as u64, "thread"),
             progress.speed(results.totals.events, "events"),
-            progress.speed(results.totals.storms, "runs")
+            progress.speed(results.totals.runs, "runs")
         );
         if interrupted {
             say!("{WARN}interrupted{WARN:#}: the results cover the finished runs");
@@ -247,7 +247,7 @@ fn progress_message(progress: &Progress, results: &Results, events: u64) -> Stri
         "{}, {}, {}, {occurred} of {} situations",
         pluralize(results.totals.broken, "violation"),
         progress.speed(events, "events"),
-        progress.speed(results.totals.storms, "runs"),
+        progress.speed(results.totals.runs, "runs"),
         CoverageMark::ALL.len()
     )
 }

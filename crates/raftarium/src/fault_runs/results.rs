@@ -142,10 +142,10 @@ impl Results {
         const SUM_MAX: u64 = u64::MAX / 2;
         const COUNT_MAX: u64 = SUM_MAX / 1_000;
         let runs = &self.totals;
-        let marks = CoverageMark::ALL.map(|mark| runs.times.of(mark).max(runs.storms_with.of(mark)));
+        let marks = CoverageMark::ALL.map(|mark| runs.times.of(mark).max(runs.runs_with.of(mark)));
         let recoveries = self.recoveries.iter().map(|(_, count)| count);
         let recoveries = recoveries.fold(0, u64::saturating_add);
-        let counts = [runs.storms, runs.broken, runs.void, recoveries];
+        let counts = [runs.runs, runs.broken, runs.void, recoveries];
         let mut counts = counts.iter().chain(&marks).chain(self.broken.values());
         let fits = counts.all(|count| *count <= COUNT_MAX)
             && runs.events.max(runs.simulated) <= SUM_MAX
@@ -285,7 +285,7 @@ mod tests {
         sum.merge(of([2, 1])).unwrap();
         assert_eq!(sum, of(0..6));
         assert_eq!(sum.seeds, [(0, 6)]);
-        assert_eq!(sum.totals.storms, 6);
+        assert_eq!(sum.totals.runs, 6);
     }
 
     #[test]

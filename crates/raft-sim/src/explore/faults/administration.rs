@@ -21,8 +21,8 @@ impl FaultRun {
             (profile.suspend * 3, Self::unsuspend),
             (profile.shut_down, Self::shut_down),
             (profile.forget_leader, Self::forget_leader),
-            (profile.patience, Self::change_timeouts),
-            (profile.lease_patience, Self::change_timeouts_under_lease),
+            (profile.change_timeouts, Self::change_timeouts),
+            (profile.operator_activity, Self::change_timeouts_under_lease),
         ];
         self.perform_one_of(&changes);
         self.run_operator_task();
@@ -103,13 +103,13 @@ impl FaultRun {
     /// the node could break a promise on which a lease depends.
     fn change_timeouts(&mut self) {
         if !self.cluster.settings().reads.lease {
-            self.set_timeouts(CoverageMark::PatienceChanged);
+            self.set_timeouts(CoverageMark::TimeoutsChanged);
         }
     }
 
     fn change_timeouts_under_lease(&mut self) {
         if self.cluster.settings().reads.lease {
-            self.set_timeouts(CoverageMark::PatienceUnderLease);
+            self.set_timeouts(CoverageMark::TimeoutsUnderLease);
         }
     }
 

@@ -104,7 +104,7 @@ marks! {
     DiskFailed = "a disk failed",
     NodeSuspended = "a node suspended",
     NodeShutDown = "a node shut down",
-    PatienceChanged = "a node's patience changed",
+    TimeoutsChanged = "a node's patience changed",
     LeaderForgotten = "a leader forgotten",
     SessionOpened = "a session opened",
     TriedAgain = "a command tried again",
@@ -118,7 +118,7 @@ marks! {
     LeaderUnaware = "a leader cut off from its successor",
     ReadWhenDeposed = "a read by a deposed leader under a lease",
     OneLinkRough = "a single link rough",
-    PatienceUnderLease = "timeouts changed under a lease",
+    TimeoutsUnderLease = "timeouts changed under a lease",
     RestartUnderLease = "a restart under a lease",
     LastRequest = "a request just before a node left",
 }
@@ -131,7 +131,7 @@ impl CoverageMark {
         Self::LeaderUnaware,
         Self::ReadWhenDeposed,
         Self::OneLinkRough,
-        Self::PatienceUnderLease,
+        Self::TimeoutsUnderLease,
         Self::RestartUnderLease,
         Self::LastRequest,
     ];

@@ -41,7 +41,7 @@ impl FaultProfile {
         } else {
             self.transfer = Self::MAX;
             self.late_order = 700;
-            self.lease_patience = 30;
+            self.operator_activity = 30;
         }
         self.snapshot_crash = self.snapshot_crash.max(250);
         self.slow_target = 500;
@@ -68,7 +68,7 @@ impl FaultProfile {
                 *value = 0;
             }
         }
-        self.lease_patience = 800;
+        self.operator_activity = 800;
         // Retirements soon leave only two voters, so most runs have none.
         self.members = if rng.one_in(3) { Self::default().members } else { 0 };
         self.nodes = self.nodes.max(3);

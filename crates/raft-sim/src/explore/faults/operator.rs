@@ -33,7 +33,7 @@ impl FaultRun {
         if let Some(rollout) = self.rollout.take() {
             return self.continue_rollout(rollout);
         }
-        if !self.chance(self.profile.lease_patience) {
+        if !self.chance(self.profile.operator_activity) {
             return;
         }
         let changes_members = u16::from(self.profile.members > 0);
@@ -107,7 +107,7 @@ impl FaultRun {
             if all || self.rng.one_in(2) {
                 self.apply_with_restart(node, restarts, |run| {
                     run.configure(node, NodeSetting::LeaseReads, 0);
-                    run.act_and_mark(Action::SetTiming { node, timing }, CoverageMark::PatienceChanged);
+                    run.act_and_mark(Action::SetTiming { node, timing }, CoverageMark::TimeoutsChanged);
                 });
             }
         }
@@ -232,7 +232,7 @@ impl FaultRun {
     /// Sometimes asks a new leader to remove a node, as a script does that has been waiting for a leader.
     pub(super) fn retire_node_after_election(&mut self, leader: NodeId) {
         if self.profile.members > 0
-            && self.chance(self.profile.lease_patience / 2)
+            && self.chance(self.profile.operator_activity / 2)
             && self.may_remove_from(&self.cluster.configuration())
         {
             let retired = self.any_node();

@@ -10,7 +10,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 macro_rules! fault_profile {
-    ($($(#[$doc:meta])* $name:ident = $value:literal),+ $(,)?) => {
+    ($($(#[$doc:meta])* $name:ident $(as $stored:literal)? = $value:literal),+ $(,)?) => {
         /// Parameters of a fault run. Each is a number from 0 to 1000, except `nodes`.
         ///
         /// Serialized as a map of the parameters that differ from [`FaultProfile::default`].
@@ -27,8 +27,8 @@ macro_rules! fault_profile {
         }
 
         impl FaultProfile {
-            /// Names of all parameters, in the order of the fields.
-            pub const NAMES: &[&str] = &[$(stringify!($name),)+];
+            /// Names of all parameters, in the order of the fields, as files and `--set` spell them.
+            pub const NAMES: &[&str] = &[$([$($stored,)? stringify!($name)][0],)+];
 
             const fn all(&self) -> [u16; Self::NAMES.len()] {
                 [$(self.$name,)+]
@@ -115,7 +115,7 @@ fault_profile! {
     /// A node forgets its leader, so it may vote for another node.
     forget_leader = 33,
     /// A node's timeouts change.
-    patience = 33,
+    change_timeouts as "patience" = 33,
 
     // Reactions to events: probability of the reaction after each matching event, in thousandths.
     /// A new leader is cut off from all others within 60 ms.
@@ -210,7 +210,7 @@ fault_profile! {
     one_link = 0,
     /// The timeouts of a node change although leases depend on them. Also, an operator changes any setting or,
     /// unless `members` is 0, retires a node (`operator.rs`).
-    lease_patience = 0,
+    operator_activity as "lease_patience" = 0,
     /// Clients send requests to a node just before it is removed, shuts down, or loses its disk.
     last_request = 0,
 }

@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct FaultRunSummary {
     /// Number of runs.
-    pub storms: u64,
+    #[serde(rename = "storms")]
+    pub runs: u64,
     /// Number of runs with a failure, for example a violated invariant.
     pub broken: u64,
     /// Number of runs with too little activity to be meaningful.
@@ -21,7 +22,8 @@ pub struct FaultRunSummary {
     /// Number of times that each mark was reached.
     pub times: CoverageMarks,
     /// Number of runs that reached each mark.
-    pub storms_with: CoverageMarks,
+    #[serde(rename = "storms_with")]
+    pub runs_with: CoverageMarks,
 }
 
 impl FaultRunSummary {
@@ -30,7 +32,7 @@ impl FaultRunSummary {
 
     /// Adds a finished run.
     pub fn count(&mut self, run: &FaultRun) {
-        self.storms = self.storms.saturating_add(1);
+        self.runs = self.runs.saturating_add(1);
         match run.outcome() {
             FaultRunOutcome::Held => {}
             FaultRunOutcome::Broken => self.broken = self.broken.saturating_add(1),
@@ -43,29 +45,29 @@ impl FaultRunSummary {
             .into_iter()
             .filter(|mark| run.marks().of(*mark) > 0)
         {
-            self.storms_with.mark(mark);
+            self.runs_with.mark(mark);
         }
     }
 
     /// Adds the numbers of another summary, for example from another machine.
     pub fn add(&mut self, other: &Self) {
-        self.storms = self.storms.saturating_add(other.storms);
+        self.runs = self.runs.saturating_add(other.runs);
         self.broken = self.broken.saturating_add(other.broken);
         self.void = self.void.saturating_add(other.void);
         self.events = self.events.saturating_add(other.events);
         self.simulated = self.simulated.saturating_add(other.simulated);
         self.times.add(&other.times);
-        self.storms_with.add(&other.storms_with);
+        self.runs_with.add(&other.runs_with);
     }
 
     /// Returns the marks that too few runs have reached. Marks for extreme profiles count only if there were
     /// runs with such profiles.
     pub fn missed(&self) -> impl Iterator<Item = CoverageMark> {
         let reached = |mark: &CoverageMark| {
-            u128::from(self.storms_with.of(*mark)) * 1_000
-                >= u128::from(self.storms) * u128::from(Self::REACHED_PER_MILLE)
+            u128::from(self.runs_with.of(*mark)) * 1_000
+                >= u128::from(self.runs) * u128::from(Self::REACHED_PER_MILLE)
         };
-        let corners = self.storms_with.of(CoverageMark::OrderLate) > 0;
+        let corners = self.runs_with.of(CoverageMark::OrderLate) > 0;
         let counts = move |mark: &CoverageMark| corners || !CoverageMark::OF_CORNERS.contains(mark);
         CoverageMark::ALL
             .into_iter()
@@ -78,7 +80,7 @@ impl FaultRunSummary {
     pub fn outcome(&self) -> FaultRunOutcome {
         if self.broken > 0 {
             FaultRunOutcome::Broken
-        } else if self.storms == 0 || self.missed().next().is_some() || self.void > self.storms / 10 {
+        } else if self.runs == 0 || self.missed().next().is_some() || self.void > self.runs / 10 {
             FaultRunOutcome::Void
         } else {
             FaultRunOutcome::Held
@@ -92,12 +94,12 @@ mod tests {
 
     fn summary_with_mark(mark: CoverageMark, runs_with: u64) -> FaultRunSummary {
         let mut tally = FaultRunSummary {
-            storms: 100,
+            runs: 100,
             ..FaultRunSummary::default()
         };
         for other in CoverageMark::ALL {
             for _ in 0..if other == mark { runs_with } else { 100 } {
-                tally.storms_with.mark(other);
+                tally.runs_with.mark(other);
             }
         }
         tally
@@ -121,7 +123,7 @@ mod tests {
     fn marks_of_extreme_profiles_are_required_only_if_such_profiles_ran() {
         let mut tally = summary_with_mark(CoverageMark::OrderLate, 0);
         assert_eq!(tally.outcome(), FaultRunOutcome::Held);
-        tally.storms_with.mark(CoverageMark::OrderLate);
+        tally.runs_with.mark(CoverageMark::OrderLate);
         assert!(tally.missed().eq([CoverageMark::OrderLate]));
     }
 
@@ -148,7 +150,7 @@ mod tests {
         );
         let text = serde_json::to_string(&part).unwrap();
         sum.add(&serde_json::from_str(&text).unwrap());
-        assert_eq!((sum.storms, sum.storms_with.of(CoverageMark::Crash)), (200, 107));
+        assert_eq!((sum.runs, sum.runs_with.of(CoverageMark::Crash)), (200, 107));
         assert!(serde_json::from_str::<CoverageMarks>(r#"{"a miracle":1}"#).is_err());
     }
 }

@@ -58,7 +58,8 @@ impl Saved {
             format: u64,
             /// Only the output of `raftarium simulate --out` has this field. That output is not a recording,
             /// although it has a `format`, too.
-            storms: Option<IgnoredAny>,
+            #[serde(rename = "storms")]
+            runs: Option<IgnoredAny>,
         }
         let wrong = |error: serde_json::Error| {
             if error.is_eof() {
@@ -70,8 +71,8 @@ impl Saved {
                 malformed(error)
             }
         };
-        let Version { format, storms } = serde_json::from_str(text).map_err(wrong)?;
-        if storms.is_some() {
+        let Version { format, runs } = serde_json::from_str(text).map_err(wrong)?;
+        if runs.is_some() {
             return Err(malformed(
                 "it is a result of `raftarium simulate`, which `raftarium merge` reads",
             ));

@@ -300,7 +300,7 @@ fn event_reasons_are_true_in_runs_with_random_faults() {
         let begun = FaultRun::begin(number, length, FaultProfile::swarm(number), |_| {});
         let mut run = begun.unwrap();
         while !run.advance(1_000) {}
-        play(&mut report, &format!("storm {number}"), &run.recording());
+        play(&mut report, &format!("fault run {number}"), &run.recording());
     }
     report.assert_true();
 }

@@ -52,10 +52,10 @@ fn print_situations(results: &Results) {
         "runs",
         "share"
     );
-    let corners = runs.storms_with.of(CoverageMark::OrderLate) > 0;
+    let corners = runs.runs_with.of(CoverageMark::OrderLate) > 0;
     let is_expected = |mark: &CoverageMark| corners || !CoverageMark::OF_CORNERS.contains(mark);
     for mark in CoverageMark::ALL.into_iter().filter(is_expected) {
-        let (times, runs_with) = (runs.times.of(mark), runs.storms_with.of(mark));
+        let (times, runs_with) = (runs.times.of(mark), runs.runs_with.of(mark));
         let (style, note) = if rare.contains(mark.name()) {
             (WARN, "  too rare")
         } else {
@@ -66,7 +66,7 @@ fn print_situations(results: &Results) {
             situations::title(mark),
             group_digits(times),
             group_digits(runs_with),
-            percent(runs_with, runs.storms)
+            percent(runs_with, runs.runs)
         );
     }
 }
@@ -79,7 +79,7 @@ fn percent(part: u64, whole: u64) -> String {
 fn print_summary(results: &Results) {
     say!(
         "{}: {} events in {} of simulated time, {} invariants checked after each",
-        pluralize(results.totals.storms, "run"),
+        pluralize(results.totals.runs, "run"),
         group_digits(results.totals.events),
         exact_duration(Micros(results.totals.simulated)),
         Invariant::ALL.len()
@@ -118,17 +118,17 @@ fn print_verdict(results: &Results, incomplete: bool) {
                 .collect();
             say!("{BAD}violated{BAD:#}: {}", invariants.join(", "));
         }
-        FaultRunOutcome::Void if runs.storms == 0 => say!("{WARN}inconclusive{WARN:#}: no run was finished"),
+        FaultRunOutcome::Void if runs.runs == 0 => say!("{WARN}inconclusive{WARN:#}: no run was finished"),
         FaultRunOutcome::Void => {
             let rare = runs.missed().count();
             if rare == 0 {
-                let idle = percent(runs.void, runs.storms);
+                let idle = percent(runs.void, runs.runs);
                 say!(
                     "{WARN}inconclusive{WARN:#}: no invariant was violated, but in {idle} of the runs too little happened"
                 );
                 return;
             }
-            let advice = if runs.storms < RECOMMENDED_RUNS_MIN && !incomplete {
+            let advice = if runs.runs < RECOMMENDED_RUNS_MIN && !incomplete {
                 format!(". Run at least {RECOMMENDED_RUNS_MIN} clusters")
             } else {
                 String::new()

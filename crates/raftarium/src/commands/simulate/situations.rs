@@ -73,7 +73,7 @@ pub(super) const fn title(mark: CoverageMark) -> &'static str {
         CoverageMark::DiskFailed => "disk failed",
         CoverageMark::NodeSuspended => "node suspended",
         CoverageMark::NodeShutDown => "node shut down",
-        CoverageMark::PatienceChanged => "timeouts of a node changed",
+        CoverageMark::TimeoutsChanged => "timeouts of a node changed",
         CoverageMark::LeaderForgotten => "follower forgot its leader",
         CoverageMark::SessionOpened => "client session opened",
         CoverageMark::TriedAgain => "command retried",
@@ -87,7 +87,7 @@ pub(super) const fn title(mark: CoverageMark) -> &'static str {
         CoverageMark::LeaderUnaware => "leader isolated from its successor",
         CoverageMark::ReadWhenDeposed => "lease read at a replaced leader",
         CoverageMark::OneLinkRough => "single link unreliable",
-        CoverageMark::PatienceUnderLease => "timeouts changed during a lease",
+        CoverageMark::TimeoutsUnderLease => "timeouts changed during a lease",
         CoverageMark::RestartUnderLease => "node restarted during a lease",
         CoverageMark::LastRequest => "request right before a node left",
     }
