@@ -104,10 +104,7 @@ fn reply_sent_before_its_write_is_on_disk_loses_committed_entries() {
         // Only the followers' disks become slow.
         let set_disks = |sim: &mut TestCluster, settings| {
             for node in [s2, s3] {
-                sim.act(Action::SetDisk {
-                    node,
-                    dials: settings,
-                });
+                sim.act(Action::SetDisk { node, settings });
             }
         };
         set_disks(

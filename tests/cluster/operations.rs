@@ -176,7 +176,7 @@ fn different_clock_speeds_violate_no_invariant() {
         {
             sim.act(Action::SetClock {
                 node,
-                dial: ClockSettings { per_million },
+                settings: ClockSettings { per_million },
             });
         }
         sim.run_for(1_000);

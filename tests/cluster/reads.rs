@@ -57,7 +57,7 @@ fn read_from_a_slow_leader(lease: bool) -> TestCluster {
     let clock = |sim: &mut TestCluster, node, per_million| {
         sim.act(Action::SetClock {
             node,
-            dial: ClockSettings { per_million },
+            settings: ClockSettings { per_million },
         });
     };
     for node in sim.all_but(&[]) {

@@ -23,11 +23,11 @@ fn steps(nodes: u32) -> impl Strategy<Value = Vec<(u64, Action)>> {
         3 => Just(Action::MendAll),
         6 => (node(), -9..9_i64).prop_map(|(node, by)| Action::Submit { node, command: format!("add {by}") }),
         1 => (0..300_000_u32).prop_map(|loss| Action::SetAllLinks {
-            dials: LinkSettings { loss_per_million: loss, duplicate_per_million: loss / 2, ..LinkSettings::default() }
+            settings: LinkSettings { loss_per_million: loss, duplicate_per_million: loss / 2, ..LinkSettings::default() }
         }),
         1 => (node(), 0..60_u64).prop_map(|(node, flush)| Action::SetDisk {
             node,
-            dials: DiskSettings { flush: Micros::from_millis(flush), jitter: Micros::ZERO }
+            settings: DiskSettings { flush: Micros::from_millis(flush), jitter: Micros::ZERO }
         }),
     ];
     proptest::collection::vec((0..250_u64, action), 0..40)
@@ -117,7 +117,7 @@ fn cluster_recovers_after_all_faults_are_repaired() {
         for action in [
             Action::MendAll,
             Action::SetAllLinks {
-                dials: LinkSettings::default(),
+                settings: LinkSettings::default(),
             },
         ] {
             run.act(action).unwrap();

@@ -178,7 +178,7 @@ test("disk, clock and election timeout of a node can be set in its inspector", l
   await lab.leader();
   await lab.pauseAfter(400);
   await lab.inspect("C");
-  await lab.unfold("dials");
+  await lab.unfold("node-settings");
   await turn(lab, "node-flush", 30);
   await lab.command("stall-disk").click();
   await lab.command("unstall-disk").click();

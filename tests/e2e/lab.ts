@@ -105,7 +105,7 @@ export class Lab {
   }
 
   /** Unfolds a section of the settings or of a node's details. */
-  async unfold(name: "conditions" | "run" | "page" | "members" | "dials"): Promise<void> {
+  async unfold(name: "conditions" | "run" | "page" | "members" | "node-settings"): Promise<void> {
     await settle(this.page);
     const section = this.page.locator(`[data-more="${name}"]`);
     if ((await section.getAttribute("open")) === null) await section.locator("summary").click();

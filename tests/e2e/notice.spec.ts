@@ -79,7 +79,7 @@ for (const [width, height] of [[1280, 720], [390, 844], [320, 568]] as const)
       const time = (await lab.timeline().boundingBox())!;
       await page.mouse.click(time.x + time.width * 0.3, time.y + time.height / 2);
       await lab.nodeCommand("B", "stop");
-      await expect(page.locator("[data-notice] .notice-deeds")).toBeVisible();
+      await expect(page.locator("[data-notice] .notice-buttons")).toBeVisible();
       await look("branch");
       await page.locator('[data-notice] [data-command="compare"]').click();
       await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(5);

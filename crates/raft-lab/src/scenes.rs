@@ -314,7 +314,9 @@ impl Script {
             loss_per_million: LOST_MESSAGES_PER_TEN * 100_000,
             ..Settings::plain().link
         };
-        self.act(Action::SetAllLinks { dials: link_settings })?;
+        self.act(Action::SetAllLinks {
+            settings: link_settings,
+        })?;
         self.wait(LEAD_IN);
         let from = self.cluster().now();
         for command in ["add x 2", "add x 1"] {

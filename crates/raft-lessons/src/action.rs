@@ -208,22 +208,22 @@ impl LessonAction {
                 node: find(&NodeRef::Leader)?,
                 to: find(node_ref)?,
             }],
-            Self::Links(None, settings) => vec![Action::SetAllLinks { dials: *settings }],
+            Self::Links(None, settings) => vec![Action::SetAllLinks { settings: *settings }],
             Self::Links(Some((from, to)), settings) => vec![Action::SetLink {
                 from: find(from)?,
                 to: find(to)?,
-                dials: *settings,
+                settings: *settings,
             }],
             Self::Disk(node_ref, flush) => vec![Action::SetDisk {
                 node: find(node_ref)?,
-                dials: DiskSettings {
+                settings: DiskSettings {
                     flush: *flush,
                     jitter: Micros::ZERO,
                 },
             }],
             Self::Clock(node_ref, per_million) => vec![Action::SetClock {
                 node: find(node_ref)?,
-                dial: ClockSettings {
+                settings: ClockSettings {
                     per_million: *per_million,
                 },
             }],

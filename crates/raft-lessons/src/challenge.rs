@@ -37,7 +37,7 @@ pub struct Challenge {
     /// the player can act immediately.
     pub after: Option<Condition>,
     /// Actions that the referee takes once `after` is true, before the player can act.
-    pub deeds: Vec<LessonAction>,
+    pub actions: Vec<LessonAction>,
     /// The allowed kinds of moves.
     pub allowed: Vec<Kind>,
     /// The condition that the player must reach.
@@ -73,7 +73,7 @@ pub enum Kind {
     /// Drop, delay, duplicate or deliver a message.
     Message,
     /// Change the settings of links, disks, clocks and timeouts.
-    Dials,
+    Settings,
 }
 
 impl Kind {
@@ -87,7 +87,7 @@ impl Kind {
         ("members", Self::Members),
         ("snapshot", Self::Snapshot),
         ("message", Self::Message),
-        ("dials", Self::Dials),
+        ("dials", Self::Settings),
     ];
 
     /// Returns the kind of an action, or `None` for an action that players cannot take.
@@ -128,7 +128,7 @@ impl Kind {
             | Action::JumpClock { .. }
             | Action::StallDisk { .. }
             | Action::UnstallDisk { .. }
-            | Action::FailDisk { .. } => Self::Dials,
+            | Action::FailDisk { .. } => Self::Settings,
             // `AwaitLife` has no kind. A test checks that every other action has one.
             _ => return None,
         })

@@ -55,7 +55,7 @@ pub struct Stop {
     /// before the first action of this tour stop runs.
     pub called: Vec<(String, NodeRef)>,
     /// The actions that run when the tour reaches this stop.
-    pub deeds: Vec<LessonAction>,
+    pub actions: Vec<LessonAction>,
     /// The condition that completes this tour stop. Without one, the simulation is paused while people read.
     pub wait: Option<Condition>,
     /// The text that replaces `caption` once the `wait` condition is true.

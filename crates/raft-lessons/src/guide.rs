@@ -445,7 +445,7 @@ impl Guide {
                 .map_err(|why| self.no_such_node(why))?;
             names.call(name, node);
         }
-        self.run_actions(run, &stop.deeds, &names)?;
+        self.run_actions(run, &stop.actions, &names)?;
         self.started.push(StartedStop {
             before,
             after_actions: run.place(),

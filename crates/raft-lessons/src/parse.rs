@@ -153,7 +153,7 @@ impl Reader {
                 "do" | "show" => {
                     if let Some(action) = self.action(line, nodes) {
                         if line.key == "do" {
-                            stop.deeds.push(action);
+                            stop.actions.push(action);
                         } else {
                             exercise.shown.push(action);
                         }

@@ -104,19 +104,19 @@ pub enum Action {
         /// The receiver.
         to: NodeId,
         /// The new settings.
-        dials: LinkSettings,
+        settings: LinkSettings,
     },
     /// Change the latency, jitter, loss and duplication of messages on all links between nodes.
     SetAllLinks {
         /// The new settings.
-        dials: LinkSettings,
+        settings: LinkSettings,
     },
     /// Change how long a disk takes to make a write durable.
     SetDisk {
         /// The node whose disk changes.
         node: NodeId,
         /// The new settings.
-        dials: DiskSettings,
+        settings: DiskSettings,
     },
     /// Send a client request (`set x 5`, `add 2`, `delete y`, `get x`).
     Submit {
@@ -200,7 +200,7 @@ pub enum Action {
         /// The node whose clock changes.
         node: NodeId,
         /// The new speed.
-        dial: ClockSettings,
+        settings: ClockSettings,
     },
     /// Stall a disk: its pending writes do not complete.
     StallDisk {
@@ -409,7 +409,7 @@ pub enum ActError {
     Command(#[from] CommandError),
     /// A setting is out of range.
     #[error(transparent)]
-    Dials(#[from] SettingsError),
+    Settings(#[from] SettingsError),
     /// The node's Raft core refuses the action.
     #[error("{} refuses: {error}", node_name(*.node))]
     Refused {

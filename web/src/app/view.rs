@@ -302,7 +302,7 @@ impl App {
                     <div class={classes!("notice", notice.is_error.then_some("mistake"))} data-notice="">
                         <p>{ &notice.text }</p>
                         if !notice.offers.is_empty() && self.embed.is_none() {
-                            <span class="notice-deeds">
+                            <span class="notice-buttons">
                                 { for notice.offers.iter().map(|offer| Command::from(*offer)).map(|command| html! {
                                     <CommandButton {command} facts={self.shown.facts} onclick={self.page(ctx).on(Request::Command)} />
                                 }) }

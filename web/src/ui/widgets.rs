@@ -88,9 +88,9 @@ pub fn Slider(props: &SliderProps) -> Html {
     let release = draft.commit.reform(|_: PointerEvent| ());
     // The slider needs `aria-label`, because a `<label>` names only its first control, here the `<output>`.
     html! {
-        <label class="dial">
-            <span class="dial-label">{ &props.label }</span>
-            <output class="dial-value">{ text.clone() }</output>
+        <label class="slider">
+            <span class="slider-label">{ &props.label }</span>
+            <output class="slider-value">{ text.clone() }</output>
             <input type="range" min={props.min.to_string()} max={position_of(props.max).to_string()} value={draft.shown}
                    data-command={props.name} aria-label={props.label.clone()} aria-valuetext={text} oninput={draft.oninput}
                    onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />

@@ -76,7 +76,7 @@ pub(crate) fn slow_disk(lab: &mut Lab, node: NodeId) {
         lab.end_opening();
         client::set_writing(lab, true);
     }
-    lab.act(Action::SetDisk { node, dials: SLOW });
+    lab.act(Action::SetDisk { node, settings: SLOW });
 }
 
 pub(crate) fn repair_disk(lab: &mut Lab, node: NodeId) {
@@ -181,11 +181,11 @@ mod tests {
         client::set_writing(&mut lab, true);
         let node = lab.cluster().leader().unwrap();
         let flush = Micros::from_millis(5_000);
-        let dials = raft_sim::DiskSettings { flush, ..SLOW };
+        let settings = raft_sim::DiskSettings { flush, ..SLOW };
         let follower = NodeId(node.0 % 5 + 1);
         lab.act_all([
             Action::StallDisk { node: follower },
-            Action::SetDisk { node, dials },
+            Action::SetDisk { node, settings },
         ]);
         story_after(&mut lab, 400);
         assert!(lab.facts().has_faulty_node);

@@ -28,7 +28,7 @@ pub fn set_disks(lab: &mut Lab, disk_settings: DiskSettings) {
     let nodes: Vec<NodeId> = lab.cluster().node_ids().collect();
     lab.act_all(nodes.into_iter().map(|node| Action::SetDisk {
         node,
-        dials: disk_settings,
+        settings: disk_settings,
     }));
 }
 

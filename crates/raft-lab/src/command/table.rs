@@ -25,7 +25,7 @@ const SCENE_KINDS: &[Kind] = &[
     Kind::Pause,
     Kind::TimeOut,
     Kind::Submit,
-    Kind::Dials,
+    Kind::Settings,
 ];
 
 fn zoom_by(lab: &mut Lab, times: f64) {
@@ -189,13 +189,13 @@ pub const TABLE: &[Entry] = &[
     entry(Command::SlowDisk, Group::Node, "slow-disk", &[],
         || (Text::new("Slow its disk", "Platte bremsen"),
             Text::new("Make the disk of the selected node take 200 ms for each write. Its details have other values.", "Lässt die Platte des gewählten Knotens 200 ms je Schreibvorgang brauchen. Andere Werte gibt es in seinen Details.")),
-        OnNode(cluster::slow_disk)).acts(&[Kind::Dials]).not_in_challenges().needs(Requirement::Simulation)
+        OnNode(cluster::slow_disk)).acts(&[Kind::Settings]).not_in_challenges().needs(Requirement::Simulation)
         .when(|facts| matches!(facts.node, Some(Running::Running)) && !facts.has_faulty_disk)
         .otherwise(|facts| disabled::not_running_or(facts, super::texts::DISK_IS_FAULTY)),
     entry(Command::RepairDisk, Group::Node, "repair-disk", &[],
         || (Text::new("Repair its disk", "Platte reparieren"),
             Text::new("Let the slow or stalled disk of the selected node work as usual.", "Lässt die langsame oder hängende Platte des gewählten Knotens wieder normal arbeiten.")),
-        OnNode(cluster::repair_disk)).acts(&[Kind::Dials]).not_in_challenges().needs(Requirement::Simulation)
+        OnNode(cluster::repair_disk)).acts(&[Kind::Settings]).not_in_challenges().needs(Requirement::Simulation)
         .when(|facts| facts.has_faulty_disk)
         .otherwise(|facts| Some(if facts.node.is_some() { super::texts::DISK_WORKS } else { texts::SELECT_A_NODE }.into())),
     entry(Command::TimeOut, Group::Node, "time-out", &["t"],
@@ -388,37 +388,37 @@ pub const TABLE: &[Entry] = &[
     entry(Command::Preset(Preset::Normal), Group::Cluster, "preset-normal", &[],
         || (Text::new("Normal conditions", "Bedingungen: normal"),
             Text::new("Give all links, disks and timeouts their original values again.", "Gibt allen Verbindungen, Platten und Timeouts wieder ihre ursprünglichen Werte.")),
-        Change(|lab| control::choose_preset(lab, Preset::Normal))).acts(&[Kind::Dials]),
+        Change(|lab| control::choose_preset(lab, Preset::Normal))).acts(&[Kind::Settings]),
     entry(Command::Preset(Preset::Lan), Group::Cluster, "preset-lan", &[],
         || (Text::new("LAN conditions", "Bedingungen: LAN"),
             Text::new("Make all links and disks fast, as in one data center.", "Macht alle Verbindungen und Platten schnell, wie in einem Rechenzentrum.")),
-        Change(|lab| control::choose_preset(lab, Preset::Lan))).acts(&[Kind::Dials]),
+        Change(|lab| control::choose_preset(lab, Preset::Lan))).acts(&[Kind::Settings]),
     entry(Command::Preset(Preset::Wan), Group::Cluster, "preset-wan", &[],
         || (Text::new("WAN conditions", "Bedingungen: WAN"),
             Text::new("Make all links slow, as between continents, and timeouts longer.", "Macht alle Verbindungen langsam, wie zwischen Kontinenten, und die Timeouts länger.")),
-        Change(|lab| control::choose_preset(lab, Preset::Wan))).acts(&[Kind::Dials]),
+        Change(|lab| control::choose_preset(lab, Preset::Wan))).acts(&[Kind::Settings]),
     entry(Command::Preset(Preset::Flaky), Group::Cluster, "preset-flaky", &[],
         || (Text::new("Flaky conditions", "Bedingungen: instabil"),
             Text::new("Make every link lose and duplicate messages.", "Lässt jede Verbindung Nachrichten verlieren und duplizieren.")),
-        Change(|lab| control::choose_preset(lab, Preset::Flaky))).acts(&[Kind::Dials]),
+        Change(|lab| control::choose_preset(lab, Preset::Flaky))).acts(&[Kind::Settings]),
     entry(Command::Preset(Preset::Hostile), Group::Cluster, "preset-hostile", &[],
         || (Text::new("Hostile conditions", "Bedingungen: extrem"),
             Text::new("Make all links slow, irregular and lossy, and timeouts longer.", "Verlängert die Timeouts und macht alle Verbindungen langsam, unregelmäßig und verlustreich.")),
-        Change(|lab| control::choose_preset(lab, Preset::Hostile))).acts(&[Kind::Dials]),
+        Change(|lab| control::choose_preset(lab, Preset::Hostile))).acts(&[Kind::Settings]),
     entry(Command::SpreadTimers, Group::Cluster, "spread-timers", &[],
         || (Text::new("Spread timers", "Timer streuen"),
             Text::new("Give each node a different election timeout, so that one node starts an election alone.", "Gibt jedem Knoten ein anderes Wahl-Timeout, damit einer allein eine Wahl startet.")),
-        Change(control::spread_timers)).acts(&[Kind::Dials])
+        Change(control::spread_timers)).acts(&[Kind::Settings])
         .when(|facts| facts.nodes > 1),
     entry(Command::AlignTimers, Group::Cluster, "align-timers", &[],
         || (Text::new("Align timers", "Timer angleichen"),
             Text::new("Give all nodes the same election timeout, so that several start an election at once.", "Gibt allen Knoten dasselbe Wahl-Timeout, damit mehrere zugleich eine Wahl starten.")),
-        Change(control::align_timers)).acts(&[Kind::Dials])
+        Change(control::align_timers)).acts(&[Kind::Settings])
         .when(|facts| facts.nodes > 1),
     entry(Command::DefaultTimers, Group::Cluster, "usual-timers", &[],
         || (Text::new("Random timers", "Zufällige Timer"),
             Text::new("Give all nodes random election timeouts again.", "Gibt allen Knoten wieder zufällige Wahl-Timeouts.")),
-        Change(control::restore_default_timers)).acts(&[Kind::Dials])
+        Change(control::restore_default_timers)).acts(&[Kind::Settings])
         .when(|facts| facts.custom_timeouts),
     entry(Command::Scene(Scene::StopLeader), Group::Cluster, "leader-fails", &[],
         || (Text::new("A leader fails", "Ein Leader fällt aus"),

@@ -126,19 +126,19 @@ pub(crate) fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
     let new_edits = from.edits().filter(|edit| to.edits().all(|other| other != *edit));
     let mut actions: Vec<_> = new_edits.map(edit_action).collect();
     let link = |a: NodeId, b: NodeId| from.links().find(|link| (link.from, link.to) == (a, b));
-    let first = from.links().next().map_or(usual.link, |link| link.dials);
-    if first != usual.link && from.links().all(|link| link.dials == first) {
-        actions.push(Action::SetAllLinks { dials: first });
+    let first = from.links().next().map_or(usual.link, |link| link.settings);
+    if first != usual.link && from.links().all(|link| link.settings == first) {
+        actions.push(Action::SetAllLinks { settings: first });
     } else {
         let set = to
             .links()
             .filter_map(|target_link| link(target_link.from, target_link.to));
         actions.extend(
-            set.filter(|link| link.dials != usual.link)
+            set.filter(|link| link.settings != usual.link)
                 .map(|link| Action::SetLink {
                     from: link.from,
                     to: link.to,
-                    dials: link.dials,
+                    settings: link.settings,
                 }),
         );
     }
@@ -154,7 +154,7 @@ pub(crate) fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
         {
             actions.push(Action::SetDisk {
                 node,
-                dials: disk_settings,
+                settings: disk_settings,
             });
         }
         let timing = from.timing_of(source_node);
@@ -167,7 +167,7 @@ pub(crate) fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
         {
             actions.push(Action::SetClock {
                 node,
-                dial: clock_settings,
+                settings: clock_settings,
             });
         }
     }
@@ -239,11 +239,11 @@ mod tests {
             Action::SetLink {
                 from,
                 to,
-                dials: link_settings,
+                settings: link_settings,
             },
             Action::SetClock {
                 node: to,
-                dial: clock_settings,
+                settings: clock_settings,
             },
         ];
         let mut actions = set.to_vec();

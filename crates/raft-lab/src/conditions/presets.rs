@@ -91,12 +91,12 @@ impl Preset {
         let Conditions { link, disk, timing } = self.conditions(cluster.settings());
         let timing = timing.unwrap_or_else(|| usual_timing(cluster));
         let mut actions = Vec::new();
-        if cluster.links().any(|other| other.dials != link) {
-            actions.push(Action::SetAllLinks { dials: link });
+        if cluster.links().any(|other| other.settings != link) {
+            actions.push(Action::SetAllLinks { settings: link });
         }
         for node in cluster.node_ids() {
             if cluster.disk_settings(node) != Some(disk) {
-                actions.push(Action::SetDisk { node, dials: disk });
+                actions.push(Action::SetDisk { node, settings: disk });
             }
             if cluster.timing_of(node) != timing {
                 actions.push(Action::SetTiming { node, timing });
@@ -138,7 +138,7 @@ mod tests {
                     }
                     assert_eq!(Preset::of(&cluster), Some(preset));
                 }
-                assert!(cluster.links().all(|link| link.dials == settings.link));
+                assert!(cluster.links().all(|link| link.settings == settings.link));
                 for node in cluster.node_ids() {
                     assert_eq!(cluster.timing_of(node), settings.timing());
                     assert_eq!(cluster.disk_settings(node), Some(settings.disk));
@@ -179,7 +179,7 @@ mod tests {
         let link = Preset::Wan.conditions(&Settings::plain()).link;
         let late = (0..20).filter(|seed| {
             let mut cluster = Cluster::new(Settings::plain(), *seed).unwrap();
-            cluster.act(Action::SetAllLinks { dials: link }).unwrap();
+            cluster.act(Action::SetAllLinks { settings: link }).unwrap();
             cluster.run_until(Instant(elects_within(Preset::Wan).0));
             cluster.leader().is_none()
         });

@@ -22,8 +22,8 @@ impl UsualConditions {
     pub(crate) fn are_set_by(&self, action: &Action) -> bool {
         match action {
             Action::SetTiming { timing, .. } => *timing == self.timing,
-            Action::SetAllLinks { dials } | Action::SetLink { dials, .. } => *dials == self.link,
-            Action::SetDisk { dials, .. } => *dials == self.disk,
+            Action::SetAllLinks { settings } | Action::SetLink { settings, .. } => *settings == self.link,
+            Action::SetDisk { settings, .. } => *settings == self.disk,
             _ => false,
         }
     }

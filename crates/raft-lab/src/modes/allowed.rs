@@ -44,7 +44,7 @@ impl Allowed {
     /// unknown.
     pub const fn in_replay() -> Self {
         Self {
-            kinds: Some(!bit(Kind::Dials)),
+            kinds: Some(!bit(Kind::Settings)),
             by: Restriction::Replay,
         }
     }

@@ -93,15 +93,15 @@ fn undo_staging(cluster: &Cluster, is_built_in: bool) -> Vec<Action> {
         own != timing && (is_built_in || is_staged(own, settings))
     });
     let mut actions: Vec<_> = nodes.map(|node| Action::SetTiming { node, timing }).collect();
-    if is_built_in && cluster.links().any(|other| other.dials != link) {
-        actions.push(Action::SetAllLinks { dials: link });
+    if is_built_in && cluster.links().any(|other| other.settings != link) {
+        actions.push(Action::SetAllLinks { settings: link });
     }
     if is_built_in {
-        let dials = disk;
+        let settings = disk;
         let slowed = cluster
             .node_ids()
-            .filter(|node| cluster.disk_settings(*node) != Some(dials));
-        actions.extend(slowed.map(|node| Action::SetDisk { node, dials }));
+            .filter(|node| cluster.disk_settings(*node) != Some(settings));
+        actions.extend(slowed.map(|node| Action::SetDisk { node, settings }));
     }
     actions
 }

@@ -61,7 +61,7 @@ pub const fn kind(kind: raft_lessons::Kind) -> Text {
             "drop, delay or deliver messages",
             "Nachrichten verwerfen, verzögern oder zustellen",
         ),
-        Kind::Dials => Text::new("change conditions", "Bedingungen ändern"),
+        Kind::Settings => Text::new("change conditions", "Bedingungen ändern"),
     }
 }
 

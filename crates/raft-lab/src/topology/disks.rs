@@ -34,15 +34,15 @@ pub(crate) fn is_slow(disk: DiskSettings, usual: DiskSettings) -> bool {
 
 /// Returns the actions that give a node its usual disk again.
 pub(crate) fn disk_repair(cluster: &Cluster, node: NodeId) -> Vec<Action> {
-    let dials = cluster.settings().disk;
+    let settings = cluster.settings().disk;
     let is_stalled = cluster.is_stalled(node);
-    let is_slow = (cluster.disk_settings(node)).is_some_and(|disk| is_slow(disk, dials));
+    let is_slow = (cluster.disk_settings(node)).is_some_and(|disk| is_slow(disk, settings));
     // A write that has begun would keep its slow pace. After a stall, it begins again.
     let restarts_writes =
         is_slow && !is_stalled && (cluster.node(node)).is_some_and(|view| view.status.writes_since.is_some());
     let actions = [
         restarts_writes.then_some(Action::StallDisk { node }),
-        is_slow.then_some(Action::SetDisk { node, dials }),
+        is_slow.then_some(Action::SetDisk { node, settings }),
         (restarts_writes || is_stalled).then_some(Action::UnstallDisk { node }),
     ];
     actions.into_iter().flatten().collect()

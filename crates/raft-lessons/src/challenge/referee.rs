@@ -96,7 +96,7 @@ impl Referee {
             until(&mut run, after, OPENING_EVENTS_MAX)?;
         }
         let names = NodeNames::default();
-        for step in &challenge.deeds {
+        for step in &challenge.actions {
             for action in step.actions(run.cluster(), &names)? {
                 run.act(action)?;
             }

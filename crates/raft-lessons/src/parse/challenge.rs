@@ -63,7 +63,7 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
             seed: chapter.seed,
             slowness: chapter.slowness,
             after: draft.after,
-            deeds: draft.actions,
+            actions: draft.actions,
             allowed: draft.allowed,
             goal,
             never: draft.never,

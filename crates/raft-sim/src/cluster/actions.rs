@@ -53,13 +53,13 @@ impl Cluster {
             Action::MendAll => {
                 self.for_each_link(|cluster, from, to| cluster.network.set_cut(from, to, None));
             }
-            Action::SetLink { from, to, dials } => self.network.set_link_settings(from, to, dials),
-            Action::SetAllLinks { dials } => {
-                self.for_each_link(|cluster, from, to| cluster.network.set_link_settings(from, to, dials));
+            Action::SetLink { from, to, settings } => self.network.set_link_settings(from, to, settings),
+            Action::SetAllLinks { settings } => {
+                self.for_each_link(|cluster, from, to| cluster.network.set_link_settings(from, to, settings));
             }
-            Action::SetDisk { node, dials } => {
+            Action::SetDisk { node, settings } => {
                 if let Some(server) = self.server_mut(node) {
-                    server.disk.settings = dials;
+                    server.disk.settings = settings;
                 }
             }
             Action::Submit { node, command } => {
@@ -112,8 +112,8 @@ impl Cluster {
             Action::ForgetLeader { node } => self.input(node, Input::ForgetLeader, event),
             Action::SetTiming { node, timing } => self.set_timing(node, timing, event),
             Action::ShutDown { node } => self.shut_down(node, event),
-            Action::SetClock { node, dial } => {
-                self.adjust_clock(node, event, |clock, now| clock.set(now, dial));
+            Action::SetClock { node, settings } => {
+                self.adjust_clock(node, event, |clock, now| clock.set(now, settings));
             }
             Action::JumpClock { node, by } => {
                 self.adjust_clock(node, event, |clock, now| clock.jump(now, by));

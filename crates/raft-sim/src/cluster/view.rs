@@ -139,7 +139,7 @@ pub struct LinkView {
     /// `true` if the link is cut.
     pub cut: bool,
     /// Latency, jitter, loss and duplication.
-    pub dials: LinkSettings,
+    pub settings: LinkSettings,
 }
 
 /// Message that is in flight or was lost recently.

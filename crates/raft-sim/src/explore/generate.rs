@@ -94,15 +94,15 @@ impl Rng {
             },
             11 | 12 => Action::MendAll,
             13 => Action::SetAllLinks {
-                dials: self.link_settings(),
+                settings: self.link_settings(),
             },
             14 => {
                 let flush = self.up_to(30_000);
-                let dials = DiskSettings {
+                let settings = DiskSettings {
                     flush: Micros(flush),
                     jitter: Micros(self.up_to(flush)),
                 };
-                Action::SetDisk { node, dials }
+                Action::SetDisk { node, settings }
             }
             15 | 16 => {
                 let messages = run.cluster().messages().count() as u64;

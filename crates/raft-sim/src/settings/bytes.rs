@@ -186,7 +186,7 @@ pub(crate) trait Row: Copy {
 
     fn unpack(unpacker: &mut Unpacker<'_>) -> Result<Self, PackError> {
         let mut row = Self::BLANK;
-        unpacker.row("a dial", &mut row.slots(), &[])?;
+        unpacker.row("a setting", &mut row.slots(), &[])?;
         Ok(row)
     }
 }

@@ -47,22 +47,22 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             say("all links", "alle Verbindungen"),
             say("are healed", "werden wiederhergestellt"),
         ),
-        Action::SetLink { from, to, dials } => (
+        Action::SetLink { from, to, settings } => (
             link(from, to),
             tr!(
                 language,
                 "is set to {}",
                 "bekommt {}",
-                link_settings(language, dials)
+                link_settings(language, settings)
             ),
         ),
-        Action::SetAllLinks { dials } => (
+        Action::SetAllLinks { settings } => (
             say("all links", "alle Verbindungen"),
             tr!(
                 language,
                 "are set to {}",
                 "bekommen {}",
-                link_settings(language, dials)
+                link_settings(language, settings)
             ),
         ),
         Action::Submit { node, command: text } => (
@@ -203,8 +203,8 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         ),
         Action::SetTiming { node, timing } => (name(node), describe_timing(language, timing)),
         Action::Configure { node, setting, value } => (name(node), new_setting(language, *setting, *value)),
-        Action::SetClock { node, dial } => {
-            let percent = percent(language, dial.per_million);
+        Action::SetClock { node, settings } => {
+            let percent = percent(language, settings.per_million);
             let says = tr!(
                 language,
                 "runs at {percent}% speed",
@@ -217,8 +217,8 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             let says = tr!(language, "jumps ahead by {by}", "springt um {by} vor");
             (clock(node), says)
         }
-        Action::SetDisk { node, dials } => {
-            let flush = language.number(&dials.flush);
+        Action::SetDisk { node, settings } => {
+            let flush = language.number(&settings.flush);
             let says = tr!(
                 language,
                 "takes {flush} for each write",
@@ -469,13 +469,13 @@ mod tests {
     #[test]
     fn changed_links_are_described_with_their_new_values() {
         let text_of = |loss_per_million, duplicate_per_million, language| {
-            let dials = LinkSettings {
+            let settings = LinkSettings {
                 latency: Micros(40_000),
                 jitter: Micros(1_500),
                 loss_per_million,
                 duplicate_per_million,
             };
-            acted(&Action::SetAllLinks { dials }, language).title()
+            acted(&Action::SetAllLinks { settings }, language).title()
         };
         assert_eq!(
             text_of(0, 0, Language::English),

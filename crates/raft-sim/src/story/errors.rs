@@ -139,7 +139,7 @@ impl Localized for ActError {
                 message(DE, *name)
             ),
             Self::Command(error) => error.german(),
-            Self::Dials(error) => error.german(),
+            Self::Settings(error) => error.german(),
             Self::Refused { node, error } => format!("{} lehnt ab: {}", node_name(*node), error.german()),
             Self::Disk { node, stalled } => {
                 let state = if *stalled { "hängt schon" } else { "hängt nicht" };

@@ -11,11 +11,11 @@ fn with_a_slow_disk(seed: u64) -> Cluster {
         ..Settings::default()
     };
     let mut cluster = Cluster::new(settings, seed).unwrap();
-    let dials = DiskSettings {
+    let settings = DiskSettings {
         flush: Micros::from_millis(30),
         jitter: Micros::ZERO,
     };
-    cluster.act(Action::SetDisk { node: A, dials }).unwrap();
+    cluster.act(Action::SetDisk { node: A, settings }).unwrap();
     cluster.run_until(Instant(250_000));
     cluster
 }

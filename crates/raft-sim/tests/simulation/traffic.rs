@@ -167,11 +167,11 @@ fn slow_links_are_not_a_series_of_outages() {
         },
         7,
     );
-    let dials = LinkSettings {
+    let settings = LinkSettings {
         latency: Micros::from_millis(150),
         ..LinkSettings::default()
     };
-    act(&mut run, Action::SetAllLinks { dials }, 10_000);
+    act(&mut run, Action::SetAllLinks { settings }, 10_000);
     assert!(confirmed(&run) > 25 && run.writes().outages().len() <= 2);
 }
 

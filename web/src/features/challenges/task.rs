@@ -30,7 +30,7 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
     let is_playing = !is_solved && !game.is_demo();
     let allowed = challenge.allowed.iter().map(|kind| match kind {
         Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), texts::CUT_COST_NOTE),
-        Kind::Dials => format!("{} ({})", lab_texts::kind(*kind), texts::DIALS_NOTE),
+        Kind::Settings => format!("{} ({})", lab_texts::kind(*kind), texts::SETTINGS_NOTE),
         _ => lab_texts::kind(*kind).to_owned(),
     });
     let items: Vec<Html> = if is_playing {

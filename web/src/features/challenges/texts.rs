@@ -31,7 +31,7 @@ pub const CUT_COST_NOTE: Text = Text::new(
     "each link that you cut is one move, healing is free",
     "jede getrennte Verbindung ist ein Zug, Verbinden kostet nichts",
 );
-pub const DIALS_NOTE: Text = Text::new("in Settings", "in den Einstellungen");
+pub const SETTINGS_NOTE: Text = Text::new("in Settings", "in den Einstellungen");
 pub const HINTS_NOTE: Text = Text::new(
     "The hints assume a fresh start. If you played differently, press Try again.",
     "Die Tipps gelten vom Start an. Hast du anders gespielt, drücke Noch einmal.",

@@ -57,7 +57,9 @@ pub fn update(msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         }
         Msg::ToggleRule(rule) => toggle(lab, rule),
         Msg::PlayAgain(settings) => replay_with(lab, *settings),
-        Msg::Links(new_settings) => lab.act_all([Action::SetAllLinks { dials: new_settings }]),
+        Msg::Links(new_settings) => lab.act_all([Action::SetAllLinks {
+            settings: new_settings,
+        }]),
         Msg::Disks(new_settings) => set_disks(lab, new_settings),
         Msg::StallDisks(stall) => stall_disks(lab, stall),
         Msg::Timings(timing) => set_timings(lab, timing),
@@ -94,7 +96,7 @@ pub fn view(
     </> };
     html! {
         <SettingsPanel settings={current_settings(cluster)} seed={cluster.seed()}
-                        link={cluster.links().next().map(|link| link.dials).unwrap_or_default()}
+                        link={cluster.links().next().map(|link| link.settings).unwrap_or_default()}
                         {disk} {slowest_disk} timing={cluster.timing_of(NodeId(1))} preset={Preset::of(cluster)}
                         facts={page.facts} oncommand={page.on(Request::Command)}
                         send={send.clone()}

@@ -58,7 +58,7 @@ pub struct SettingsProps {
 
 #[component]
 pub fn SettingsPanel(props: &SettingsProps) -> Html {
-    let refusal = props.facts.allowed.refusal(&[Kind::Dials]);
+    let refusal = props.facts.allowed.refusal(&[Kind::Settings]);
     let (has_conditions, is_simulated) = (refusal.is_none(), !props.facts.real.replays);
     let page = html! {
         <>
@@ -74,7 +74,7 @@ pub fn SettingsPanel(props: &SettingsProps) -> Html {
             if is_simulated { { size(props) } }
             if let Some(why) = refusal { <p class="quiet">{ why }</p> } else { { conditions(props) } }
             if is_simulated {
-                <div class="dials">
+                <div class="sliders">
                     { rule(props, Rule::PreVote, "pre-vote", i18n::PRE_VOTE, i18n::PRE_VOTE_HELP) }
                     { rule(props, Rule::CheckQuorum, "check-quorum", i18n::CHECK_QUORUM, i18n::CHECK_QUORUM_HELP) }
                 </div>
@@ -109,7 +109,7 @@ fn size(props: &SettingsProps) -> Html {
     let to = |count: u32| props.send.reform(move |_: MouseEvent| Msg::Begin(change, count));
     html! {
         <div class="setting" role="group" aria-label={i18n::NODES.now()} data-command="size" data-value={nodes.to_string()}>
-            <span class="dial-label">{ words::ANOTHER_RUN.now() }</span>
+            <span class="slider-label">{ words::ANOTHER_RUN.now() }</span>
             <span class="stepper">
                 <button type="button" class="button bare" data-command="fewer-nodes" aria-label={i18n::FEWER.now()}
                         disabled={nodes <= 1} onclick={to(nodes.saturating_sub(1))}>{ Icon::Minus.html() }</button>
@@ -134,7 +134,7 @@ fn conditions(props: &SettingsProps) -> Html {
     html! {
         <>
             <div class="setting" role="group" aria-label={words::NETWORK.now()}>
-                <span class="dial-label">{ words::NETWORK.now() }{ ": " }{ words::link_summary(props.link) }</span>
+                <span class="slider-label">{ words::NETWORK.now() }{ ": " }{ words::link_summary(props.link) }</span>
                 <span class="presets">{ for Preset::ALL.map(preset) }</span>
             </div>
             <TimingSettingsForm names={[Some("timeout-min"), Some("timeout-max"), None]} timing={props.timing}

@@ -148,7 +148,7 @@ fn link_shows_in_which_directions_it_is_cut() {
         from: NodeId(from),
         to: NodeId(to),
         cut,
-        dials: LinkSettings::default(),
+        settings: LinkSettings::default(),
     };
     let cut = |forward, back| links([way(1, 2, forward), way(2, 1, back)].into_iter())[0].cut;
     assert_eq!(cut(false, false), Cut::None);

@@ -20,23 +20,27 @@ fn page_causes_each_fault_and_heals_it_before_the_next() {
         let mut lab = Lab::new(settings, seed, Speed::AUTO).unwrap();
         lab.advance_to(Instant(1_000_000));
         Command::KeepFailing.run(&mut lab);
-        let mut deeds: Vec<String> = Vec::new();
+        let mut actions: Vec<String> = Vec::new();
         let mut last = lab.caption();
         for _ in 0..6_000 {
             lab.frame(100_000);
             let caption = lab.caption();
             if !caption.reads_like(&last) {
                 assert_eq!(judge::findings(&caption, lab.cluster()), [""; 0], "seed {seed}");
-                let deed = caption.says.strip_prefix("This page has ");
-                deeds.extend(deed.and_then(|deed| deed.split(' ').next()).map(str::to_owned));
+                let action = caption.says.strip_prefix("This page has ");
+                actions.extend(
+                    action
+                        .and_then(|action| action.split(' ').next())
+                        .map(str::to_owned),
+                );
             }
             last = caption;
-            if deeds.len() == 9 {
+            if actions.len() == 9 {
                 break;
             }
         }
         assert_eq!(
-            deeds.join(" "),
+            actions.join(" "),
             "stopped restarted cut healed split healed stopped restarted stopped",
             "seed {seed}"
         );

@@ -145,9 +145,9 @@ impl UserAction {
                 return Effect::MovesToTop;
             }
             // The line names one duration for all its disks.
-            if let (Action::SetDisk { dials: own, .. }, Action::SetDisk { dials, .. }) =
+            if let (Action::SetDisk { settings: own, .. }, Action::SetDisk { settings, .. }) =
                 (&self.action, action)
-                && own != dials
+                && own != settings
             {
                 self.over = true;
                 return Effect::StaysInPlace;
@@ -275,8 +275,8 @@ impl UserAction {
     pub(super) fn with_preset(mut self, settings: &Settings) -> Self {
         self.returns_to = Some(UsualConditions::of(settings)).filter(|usual| usual.are_set_by(&self.action));
         self.usual_disk = settings.disk;
-        if let Action::SetAllLinks { dials } = self.action {
-            let has_links = |preset: &Preset| preset.conditions(settings).link == dials;
+        if let Action::SetAllLinks { settings: link } = self.action {
+            let has_links = |preset: &Preset| preset.conditions(settings).link == link;
             self.preset = Preset::ALL.into_iter().find(has_links);
         }
         self
@@ -297,10 +297,10 @@ impl UserAction {
         {
             (says, why) = told;
         }
-        if let (Some(preset), Action::SetAllLinks { dials }, true) =
+        if let (Some(preset), Action::SetAllLinks { settings }, true) =
             (self.preset, &self.action, self.is_by_user)
         {
-            (says, why) = texts::preset(preset, *dials);
+            (says, why) = texts::preset(preset, *settings);
         }
         if self.skips_pre_vote {
             why = texts::SKIPS_PRE_VOTE.into();

@@ -49,7 +49,7 @@ impl Consequence {
                 Some((leader, other)) => texts::reaches_again(leader, other),
                 None => texts::can_vote(a, b),
             },
-            Action::SetDisk { node, dials } if is_slow(dials, DiskSettings::default()) => {
+            Action::SetDisk { node, settings } if is_slow(settings, DiskSettings::default()) => {
                 disk(node, network)?
             }
             Action::StallDisk { node } => disk(node, network)?,

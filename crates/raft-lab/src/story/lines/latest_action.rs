@@ -25,8 +25,8 @@ impl LatestAction {
             self.restarted.clear();
             self.has_sped_up = false;
         }
-        if let Action::SetAllLinks { dials } = action {
-            self.has_sped_up = transit_times.iter().all(|time| dials.latency.0 * 2 < time.0);
+        if let Action::SetAllLinks { settings } = action {
+            self.has_sped_up = transit_times.iter().all(|time| settings.latency.0 * 2 < time.0);
         }
         match action {
             Action::Restart { node } => self.restarted.push(*node),

@@ -420,7 +420,7 @@ fn link_settings_changed_twice_are_reported_once_with_the_last_value() {
         story.act(Action::SetLink {
             from,
             to,
-            dials: link_settings,
+            settings: link_settings,
         });
     }
     assert_eq!(
@@ -624,7 +624,9 @@ fn story_explains_why_no_leader_lasts_on_a_slow_network() {
         latency: Micros::from_millis(300),
         ..LinkSettings::default()
     };
-    story.act(Action::SetAllLinks { dials: link_settings });
+    story.act(Action::SetAllLinks {
+        settings: link_settings,
+    });
     story.play(3_000);
     assert_explains(&story, "no leader can last");
 }

@@ -29,8 +29,8 @@ fn watch(visit: &mut Visit, action: Action, millis: u64) {
 
 fn slow(node: NodeId, millis: u64) -> Action {
     let flush = Micros::from_millis(millis);
-    let dials = DiskSettings { flush, ..SLOW };
-    Action::SetDisk { node, dials }
+    let settings = DiskSettings { flush, ..SLOW };
+    Action::SetDisk { node, settings }
 }
 
 const fn after(node: NodeId, steps: u32) -> NodeId {

@@ -54,14 +54,14 @@ impl Cluster {
                 }
                 Ok(())
             }
-            Action::SetLink { from, to, dials } => {
+            Action::SetLink { from, to, settings } => {
                 self.check_link(*from, *to)?;
-                Ok(dials.validate()?)
+                Ok(settings.validate()?)
             }
-            Action::SetAllLinks { dials } => Ok(dials.validate()?),
-            Action::SetDisk { node, dials } => {
+            Action::SetAllLinks { settings } => Ok(settings.validate()?),
+            Action::SetDisk { node, settings } => {
                 self.check_node(*node)?;
-                Ok(dials.validate()?)
+                Ok(settings.validate()?)
             }
             Action::Submit { node, command } | Action::SubmitOnce { node, command } => {
                 self.check_node(*node)?;
@@ -118,9 +118,9 @@ impl Cluster {
                 config.validate().map_err(SettingsError::from)?;
                 Ok(())
             }
-            Action::SetClock { node, dial } => {
+            Action::SetClock { node, settings } => {
                 self.check_node(*node)?;
-                Ok(dial.validate()?)
+                Ok(settings.validate()?)
             }
             Action::AwaitLife { within } => Ok(check_span(
                 "within",

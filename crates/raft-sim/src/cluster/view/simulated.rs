@@ -99,7 +99,7 @@ impl Observed for Cluster {
             from,
             to,
             cut: self.network.is_cut(from, to),
-            dials: self.network.link_settings(from, to),
+            settings: self.network.link_settings(from, to),
         })
     }
 

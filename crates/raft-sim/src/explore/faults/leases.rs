@@ -32,13 +32,13 @@ impl FaultRun {
             self.act_and_mark(Action::StallDisk { node }, CoverageMark::TargetSlow);
             self.after(by, Action::UnstallDisk { node });
         } else {
-            let dials = DiskSettings {
+            let settings = DiskSettings {
                 flush: by,
                 jitter: Micros::ZERO,
             };
-            self.act_and_mark(Action::SetDisk { node, dials }, CoverageMark::TargetSlow);
-            let dials = DiskSettings::default();
-            self.after(by, Action::SetDisk { node, dials });
+            self.act_and_mark(Action::SetDisk { node, settings }, CoverageMark::TargetSlow);
+            let settings = DiskSettings::default();
+            self.after(by, Action::SetDisk { node, settings });
         }
     }
 
@@ -80,12 +80,12 @@ impl FaultRun {
             return;
         };
         if self.rng.one_in(2) {
-            let dials = LinkSettings {
+            let settings = LinkSettings {
                 latency: Micros(1_000),
                 jitter: Micros(200),
                 ..LinkSettings::default()
             };
-            self.act(Action::SetAllLinks { dials });
+            self.act(Action::SetAllLinks { settings });
         }
         let way = self.rng.up_to(3);
         for node in followers {

@@ -44,7 +44,7 @@ impl FaultRun {
         self.planned_write_crash = None;
         self.rollout = None;
         self.act(Action::SetAllLinks {
-            dials: healthy_links(),
+            settings: healthy_links(),
         });
         self.act(Action::MendAll);
     }
@@ -156,12 +156,12 @@ impl FaultRun {
             .as_ref()
             .is_some_and(|view| view.clock != ClockSettings::TRUE)
         {
-            let dial = ClockSettings::TRUE;
-            self.act(Action::SetClock { node, dial });
+            let settings = ClockSettings::TRUE;
+            self.act(Action::SetClock { node, settings });
         }
-        let dials = DiskSettings::default();
-        if self.cluster.disk_settings(node) != Some(dials) {
-            self.act(Action::SetDisk { node, dials });
+        let settings = DiskSettings::default();
+        if self.cluster.disk_settings(node) != Some(settings) {
+            self.act(Action::SetDisk { node, settings });
         }
         self.restore_timeouts(node);
         self.restore_settings(node);

@@ -310,14 +310,17 @@ fn fast_links_and_disks(nodes: &[NodeId]) -> Vec<ScenarioStep> {
         jitter: Micros(50),
         ..LinkSettings::default()
     };
-    let dials = DiskSettings {
+    let settings = DiskSettings {
         flush: Micros(100),
         jitter: Micros(10),
     };
-    let disks = nodes
-        .iter()
-        .map(|node| ScenarioStep::Do(Action::SetDisk { node: *node, dials }));
-    [ScenarioStep::Do(Action::SetAllLinks { dials: links })]
+    let disks = nodes.iter().map(|node| {
+        ScenarioStep::Do(Action::SetDisk {
+            node: *node,
+            settings,
+        })
+    });
+    [ScenarioStep::Do(Action::SetAllLinks { settings: links })]
         .into_iter()
         .chain(disks)
         .collect()

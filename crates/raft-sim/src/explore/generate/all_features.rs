@@ -192,18 +192,18 @@ impl Rng {
             13 => Action::SetLink {
                 from,
                 to,
-                dials: self.varied_link(),
+                settings: self.varied_link(),
             },
             14 => Action::SetAllLinks {
-                dials: self.varied_link(),
+                settings: self.varied_link(),
             },
             15 => {
                 let flush = self.up_to(30_000);
-                let dials = DiskSettings {
+                let settings = DiskSettings {
                     flush: Micros(flush),
                     jitter: Micros(self.up_to(flush)),
                 };
-                Action::SetDisk { node, dials }
+                Action::SetDisk { node, settings }
             }
             16..=19 => self.message_action(run)?,
             20 => Action::AddNode,
@@ -227,7 +227,7 @@ impl Rng {
             31 => Action::ShutDown { node },
             32 => Action::SetClock {
                 node: any,
-                dial: ClockSettings {
+                settings: ClockSettings {
                     per_million: 900_000 + self.up_to_u32(200_000),
                 },
             },

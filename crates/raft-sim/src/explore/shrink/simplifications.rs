@@ -97,34 +97,42 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
     match action {
         Action::Partition { groups } => fewer_cuts(groups, settings.nodes),
         Action::CutBoth { a, b } => vec![Action::Cut { from: *a, to: *b }, Action::Cut { from: *b, to: *a }],
-        Action::SetAllLinks { dials } => links(dials).map(|dials| Action::SetAllLinks { dials }).collect(),
-        Action::SetLink { from, to, dials } => {
+        Action::SetAllLinks { settings } => links(settings)
+            .map(|settings| Action::SetAllLinks { settings })
+            .collect(),
+        Action::SetLink { from, to, settings } => {
             let (from, to) = (*from, *to);
-            links(dials)
-                .map(|dials| Action::SetLink { from, to, dials })
+            links(settings)
+                .map(|settings| Action::SetLink { from, to, settings })
                 .collect()
         }
-        Action::SetDisk { node, dials } => {
-            let mut steady = *dials;
+        Action::SetDisk { node, settings } => {
+            let mut steady = *settings;
             steady.jitter = Micros::ZERO;
             let mut round = steady;
-            round.flush = Micros(dials.flush.0 / 10_000 * 10_000);
-            let disks = [round, steady].into_iter().filter(|simpler| simpler != dials);
+            round.flush = Micros(settings.flush.0 / 10_000 * 10_000);
+            let disks = [round, steady].into_iter().filter(|simpler| simpler != settings);
             disks
-                .map(|dials| Action::SetDisk { node: *node, dials })
+                .map(|settings| Action::SetDisk {
+                    node: *node,
+                    settings,
+                })
                 .collect()
         }
         Action::SetTiming { node, timing } if *timing != settings.timing() => vec![Action::SetTiming {
             node: *node,
             timing: settings.timing(),
         }],
-        Action::SetClock { node, dial } => [100_000, 10_000]
+        Action::SetClock { node, settings } => [100_000, 10_000]
             .into_iter()
             .map(|granularity| ClockSettings {
-                per_million: dial.per_million / granularity * granularity,
+                per_million: settings.per_million / granularity * granularity,
             })
-            .filter(|simpler| simpler != dial && simpler.validate().is_ok())
-            .map(|dial| Action::SetClock { node: *node, dial })
+            .filter(|simpler| simpler != settings && simpler.validate().is_ok())
+            .map(|settings| Action::SetClock {
+                node: *node,
+                settings,
+            })
             .collect(),
         Action::Submit { node, command } => {
             let plain = if command.starts_with("get") {

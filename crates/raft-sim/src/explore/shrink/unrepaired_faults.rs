@@ -41,7 +41,7 @@ pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
         if link.cut {
             faults.insert(Fault::Cut(link.from, link.to));
         }
-        if link.dials.loss_per_million > 0 || link.dials.latency > SLOW_THRESHOLD {
+        if link.settings.loss_per_million > 0 || link.settings.latency > SLOW_THRESHOLD {
             faults.insert(Fault::Degraded(link.from, link.to));
         }
     }

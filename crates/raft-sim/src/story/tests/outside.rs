@@ -37,14 +37,14 @@ fn actions() -> Vec<Action> {
         Action::SetLink {
             from,
             to,
-            dials: LinkSettings::default(),
+            settings: LinkSettings::default(),
         },
         Action::SetAllLinks {
-            dials: LinkSettings::default(),
+            settings: LinkSettings::default(),
         },
         Action::SetDisk {
             node,
-            dials: DiskSettings::default(),
+            settings: DiskSettings::default(),
         },
         all("delete"),
         all("set 5"),
@@ -74,7 +74,7 @@ fn actions() -> Vec<Action> {
         Action::ShutDown { node },
         Action::SetClock {
             node,
-            dial: ClockSettings { per_million: 970_000 },
+            settings: ClockSettings { per_million: 970_000 },
         },
         Action::StallDisk { node },
         Action::UnstallDisk { node },

@@ -19,7 +19,7 @@ pub(crate) fn link_card(cluster: &Cluster, a: NodeId, b: NodeId) -> Option<LinkC
     let link = links([forward, back].into_iter()).pop();
     Some(LinkCard {
         link: link.unwrap_or(LinkMark { a, b, cut: Cut::None }),
-        forward: forward.dials,
-        back: back.dials,
+        forward: forward.settings,
+        back: back.settings,
     })
 }

@@ -53,11 +53,7 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
     let set = {
         let way = *way;
         onact.reform(move |settings| {
-            let set = |from, to| Action::SetLink {
-                from,
-                to,
-                dials: settings,
-            };
+            let set = |from, to| Action::SetLink { from, to, settings };
             match way {
                 Direction::Both => vec![set(a, b), set(b, a)],
                 Direction::Forward => vec![set(a, b)],
@@ -82,7 +78,7 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
                 { cut_direction_button("cut-forth", a, b) }
                 { cut_direction_button("cut-back", b, a) }
             </div> }
-            if refusal(Kind::Dials).is_none() {
+            if refusal(Kind::Settings).is_none() {
             <h3 class="part">{ texts::MESSAGES_SENT_HERE.now() }</h3>
             <fieldset class="choice ways">
                 <legend class="unseen">{ texts::DIRECTION.now() }</legend>
@@ -134,7 +130,7 @@ pub fn LinkSettingsForm(props: &LinkSettingsProps) -> Html {
         _ => ["latency", "jitter", "loss", "duplication"],
     };
     html! {
-        <div class="dials">
+        <div class="sliders">
             <Slider name={latency} label={texts::LINK_LATENCY.now()} unit="ms" value={millis(settings.latency)} max={LATENCY_MAX_MILLIS}
                   onchange={set(|settings, value| {
                       settings.latency = Micros::from_millis(u64::from(value));

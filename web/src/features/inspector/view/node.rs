@@ -118,7 +118,7 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
                 </table>
             }
             { fold("members", texts::MEMBERS_AND_SNAPSHOTS, false, buttons(card, props)) }
-            if props.facts.allowed.refusal(&[Kind::Dials]).is_none() {
+            if props.facts.allowed.refusal(&[Kind::Settings]).is_none() {
                 <NodeSettingsForm key={card.id.0} settings={card.settings} onact={props.onact.clone()} />
             }
         </>

@@ -55,7 +55,7 @@ pub fn DiskSettingsForm(props: &DiskSettingsProps) -> Html {
         ..settings
     });
     html! {
-        <div class="dials">
+        <div class="sliders">
             <Slider name={props.names[0]} label={texts::WRITE_TIME.now()} unit="ms" value={millis(settings.flush)} max={FLUSH_MAX_MILLIS}
                   fine_max={FLUSH_FINE_MAX_MILLIS} differs_up_to={props.slowest.map(millis)} onchange={onflush} />
             <Slider name={props.names[1]} label={texts::WRITE_JITTER.now()} unit="ms" value={millis(settings.jitter)}
@@ -93,7 +93,7 @@ pub fn TimingSettingsForm(props: &TimingSettingsProps) -> Html {
     };
     let [shortest, longest, heartbeat] = props.names;
     html! {
-        <div class="dials">
+        <div class="sliders">
             { slider(shortest, texts::TIMEOUT_MIN, timing.election_timeout_min, TIMEOUT_MAX_MILLIS, with_min_election_timeout) }
             { slider(longest, texts::TIMEOUT_MAX, timing.election_timeout_max, TIMEOUT_MAX_MILLIS, with_max_election_timeout) }
             { slider(heartbeat, texts::HEARTBEAT_INTERVAL, timing.heartbeat_interval, 500, with_heartbeat) }
@@ -120,17 +120,12 @@ pub fn NodeSettingsForm(props: &NodeSettingsProps) -> Html {
         timing,
     } = props.settings;
     let onact = &props.onact;
-    let ondisk = onact.reform(move |settings| {
-        vec![Action::SetDisk {
-            node,
-            dials: settings,
-        }]
-    });
+    let ondisk = onact.reform(move |settings| vec![Action::SetDisk { node, settings }]);
     let onclock = onact.reform(move |percent: u32| {
         let per_million = (percent * 10_000).clamp(ClockSettings::SLOWEST, ClockSettings::FASTEST);
         vec![Action::SetClock {
             node,
-            dial: ClockSettings { per_million },
+            settings: ClockSettings { per_million },
         }]
     });
     let ontiming = onact.reform(move |timing| vec![Action::SetTiming { node, timing }]);
@@ -150,7 +145,7 @@ pub fn NodeSettingsForm(props: &NodeSettingsProps) -> Html {
                 }
             </div>
             <h3 class="part">{ texts::CLOCK.now() }</h3>
-            <div class="dials">
+            <div class="sliders">
                 <Slider name="clock-rate" label={texts::CLOCK_SPEED.now()} unit="%" value={clock_percent} min={50} max={200}
                       onchange={onclock} />
             </div>
@@ -163,5 +158,5 @@ pub fn NodeSettingsForm(props: &NodeSettingsProps) -> Html {
             <TimingSettingsForm names={["node-timeout-min", "node-timeout-max", "node-heartbeat"].map(Some)} {timing} onchange={ontiming} />
         </>
     };
-    fold("dials", texts::DISK_CLOCK_TIMEOUTS, false, content)
+    fold("node-settings", texts::DISK_CLOCK_TIMEOUTS, false, content)
 }

@@ -125,8 +125,8 @@ fn generic_action(action: &Action, count: usize) -> (String, String) {
         Action::UnstallDisk { .. } if count > 1 => {
             say!("{count} disks work again", "{count} Platten arbeiten wieder")
         }
-        Action::SetDisk { dials, .. } if count > 1 => {
-            let flush = span(dials.flush);
+        Action::SetDisk { settings, .. } if count > 1 => {
+            let flush = span(settings.flush);
             say!(
                 "{count} disks take {flush} for each write",
                 "{count} Platten brauchen {flush} je Schreibvorgang"
@@ -164,12 +164,12 @@ pub(super) fn disks(action: &Action, count: usize, usual: DiskSettings) -> Optio
         _ => say!("{count} disks", "{count} Platten"),
     };
     Some(match action {
-        Action::SetDisk { node, dials } => {
+        Action::SetDisk { node, settings } => {
             let which = which(node);
-            let flush = span(dials.flush);
-            let says = match is_slow(*dials, usual) {
+            let flush = span(settings.flush);
+            let says = match is_slow(*settings, usual) {
                 true => say!("slowed {which}", "hast {which} gebremst"),
-                false if *dials == usual => say!("repaired {which}", "hast {which} repariert"),
+                false if *settings == usual => say!("repaired {which}", "hast {which} repariert"),
                 false => say!("changed {which}", "hast {which} verstellt"),
             };
             (says, say!("Saving takes {flush}", "Speichern dauert {flush}"))

@@ -273,10 +273,10 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "Nodes ask before they start an election", |c| current_settings(c.facts.0).pre_vote),
     (Plain, "A leader without a majority stays|Nodes vote even while they hear a leader", |c| !current_settings(c.facts.0).check_quorum),
     (Plain, "A leader without a majority steps down", |c| current_settings(c.facts.0).check_quorum),
-    (Plain, "You set the network to (Normal|LAN|WAN|Flaky|Hostile)", |c| Preset::ALL.into_iter().any(|preset| c.facts.0.links().all(|link| link.dials == preset.conditions(c.facts.0.settings()).link))),
+    (Plain, "You set the network to (Normal|LAN|WAN|Flaky|Hostile)", |c| Preset::ALL.into_iter().any(|preset| c.facts.0.links().all(|link| link.settings == preset.conditions(c.facts.0.settings()).link))),
     (Effect, r"A message takes about #.ms(, and the links lose # in 100)?", |c| c.facts.0.links().all(|link| {
         let lost = c.words.numbers.get(1).copied().unwrap_or(0);
-        link.dials.latency.0 == 1_000 * c.number(0) && u64::from(link.dials.loss_per_million) == 10_000 * lost
+        link.settings.latency.0 == 1_000 * c.number(0) && u64::from(link.settings.loss_per_million) == 10_000 * lost
     })),
     (Effect, "You changed the conditions|(Links|Disks|Timeouts)((, | and )(disks|timeouts))* get new settings", |c| c.facts.actions().next().is_some_and(sets_conditions)),
 ];

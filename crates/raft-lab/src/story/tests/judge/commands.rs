@@ -33,7 +33,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "N and N cannot reach each other", |c| c.facts.is_cut(c.node(0), c.node(1))),
     (Plain, "A message takes .*, so an election timer .* runs out before an answer returns: no leader can last", |c| {
         let timeout = c.facts.0.node_ids().map(|node| c.facts.0.timing_of(node).election_timeout_min).min().unwrap();
-        c.facts.0.links().all(|link| 2 * (link.dials.latency.0 + link.dials.jitter.0) >= timeout.0)
+        c.facts.0.links().all(|link| 2 * (link.settings.latency.0 + link.settings.jitter.0) >= timeout.0)
     }),
     (Plain, "Nodes start an election without asking", |c| !crate::conditions::rule::current_settings(c.facts.0).pre_vote),
     (Plain, "A message from N has ended its pre-vote", |c| c.subject(|node| c.facts.events(node).any(|event| {

@@ -16,8 +16,8 @@ impl FaultRun {
         } else {
             500_000 + self.rng.up_to_u32(1_500_000)
         };
-        let dial = ClockSettings { per_million };
-        self.act_and_mark(Action::SetClock { node, dial }, CoverageMark::ClockSet);
+        let settings = ClockSettings { per_million };
+        self.act_and_mark(Action::SetClock { node, settings }, CoverageMark::ClockSet);
     }
 
     /// Moves a clock ahead by up to half a second. Does nothing in runs with leases.

@@ -9,11 +9,11 @@ impl FaultRun {
     pub(in super::super) fn slow_disk(&mut self) {
         let node = self.leader_or_any();
         let flush = self.rng.up_to(80_000);
-        let dials = DiskSettings {
+        let settings = DiskSettings {
             flush: Micros(flush),
             jitter: Micros(self.rng.up_to(flush)),
         };
-        self.act_and_mark(Action::SetDisk { node, dials }, CoverageMark::DiskSlow);
+        self.act_and_mark(Action::SetDisk { node, settings }, CoverageMark::DiskSlow);
     }
 
     pub(in super::super) fn stall_disk(&mut self) {

@@ -89,13 +89,13 @@ impl FaultRun {
         } else {
             self.rng.up_to(latency)
         };
-        let dials = LinkSettings {
+        let settings = LinkSettings {
             latency: Micros(latency),
             jitter: Micros(jitter),
             loss_per_million: self.rng.up_to_u32(share(self.profile.loss)),
             duplicate_per_million: self.rng.up_to_u32(share(self.profile.duplication)),
         };
-        self.act_and_mark(Action::SetAllLinks { dials }, CoverageMark::LinksRough);
+        self.act_and_mark(Action::SetAllLinks { settings }, CoverageMark::LinksRough);
     }
 
     /// Makes a single link slow or lossy for up to a second, in one direction or in both.
@@ -105,7 +105,7 @@ impl FaultRun {
             return;
         }
         let latency = self.rng.up_to(150_000);
-        let dials = LinkSettings {
+        let settings = LinkSettings {
             latency: Micros(latency),
             jitter: Micros(self.rng.up_to(latency)),
             loss_per_million: self.rng.up_to_u32(1_000_000),
@@ -114,9 +114,9 @@ impl FaultRun {
         let up = Micros(self.rng.up_to(1_000_000));
         let directions = if self.rng.one_in(2) { 1 } else { 2 };
         for (from, to) in [(from, to), (to, from)].into_iter().take(directions) {
-            self.act_and_mark(Action::SetLink { from, to, dials }, CoverageMark::OneLinkRough);
-            let dials = healthy_links();
-            self.after(up, Action::SetLink { from, to, dials });
+            self.act_and_mark(Action::SetLink { from, to, settings }, CoverageMark::OneLinkRough);
+            let settings = healthy_links();
+            self.after(up, Action::SetLink { from, to, settings });
         }
     }
 

@@ -28,8 +28,8 @@ pub(super) fn lease_outlived(run: &mut FaultRun, participants: &Participants) ->
     if run.rng.one_in(2) {
         for node in participants.all.iter().copied() {
             let per_million = if node == one { 950_000 } else { 1_050_000 };
-            let dial = ClockSettings { per_million };
-            steps.push(ScenarioStep::Do(Action::SetClock { node, dial }));
+            let settings = ClockSettings { per_million };
+            steps.push(ScenarioStep::Do(Action::SetClock { node, settings }));
         }
         steps.push(wait(200 + run.rng.up_to(50)));
         steps.extend(partition_into(&[&[one]]));
@@ -43,7 +43,7 @@ pub(super) fn lease_outlived(run: &mut FaultRun, participants: &Participants) ->
             ScenarioStep::Do(Action::SetLink {
                 from: *from,
                 to: one,
-                dials: slow,
+                settings: slow,
             })
         }));
         steps.push(wait(200 + run.rng.up_to(50)));
@@ -123,7 +123,7 @@ pub(super) fn stale_heartbeat_replies(run: &mut FaultRun, participants: &Partici
         ScenarioStep::Do(Action::SetLink {
             from: *from,
             to: one,
-            dials: slow,
+            settings: slow,
         })
     }));
     steps.push(wait(150 + run.rng.up_to(60)));

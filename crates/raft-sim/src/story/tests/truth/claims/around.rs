@@ -162,7 +162,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         };
         let (from, to) = (packet.name.from.node()?, packet.name.to.node()?);
         let mut links = context.cluster.links();
-        Some(links.any(|link| (link.from, link.to) == (from, to) && link.dials.loss_per_million > 0))
+        Some(links.any(|link| (link.from, link.to) == (from, to) && link.settings.loss_per_million > 0))
     }),
     ("the link from {} to {} is cut", |context, args| {
         let mut links = context.cluster.links();
