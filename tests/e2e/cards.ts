@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Lab } from "./lab.ts";
 
-const CARDS = readFileSync(new URL("../../web/gallery/cards.txt", import.meta.url), "utf8").split(/^card: /m).slice(1);
+const CARDS = readFileSync(new URL("../../web/cards.txt", import.meta.url), "utf8").split(/^card: /m).slice(1);
 
 export const NAMES = CARDS.map((text) => text.slice(0, text.indexOf("\n")));
 

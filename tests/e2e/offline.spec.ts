@@ -51,7 +51,7 @@ const NEW_CARDS = "cards-0000000000000000.txt";
 const rebuilt: Read = async (name) =>
   name === "offline.js" ? String(await read(name)).replace('const version = "', 'const version = "x') : read(name);
 
-/** A new version, in which the file of the gallery's cards has a new name and the old name is missing. */
+/** A new version, in which the file of the cards has a new name and the old name is missing. */
 const newVersion: Read = async (name) => {
   const keeper = (await read("offline.js"))?.toString() ?? "";
   if (name === "offline.js") return keeper.replace('const version = "', 'const version = "x').replace(CARDS, NEW_CARDS);

@@ -88,7 +88,7 @@ fn boot_script(directory: &Path, page: &Program, offline: bool) -> Result<File> 
     };
     let worker = finder.glue.remove()? + ";\n" + &without_comments(WORKER_SCRIPT);
     let worker = named("worker", "js", &worker)?;
-    let cards = named("cards", "txt", &texts::gallery()?)?;
+    let cards = named("cards", "txt", &texts::cards()?)?;
     let tour = named("tour", "txt", &texts::tour()?)?;
     let offline = if offline {
         format!("./{}", offline::WORKER_FILE)
@@ -100,7 +100,7 @@ fn boot_script(directory: &Path, page: &Program, offline: bool) -> Result<File> 
         ("program", &page.wasm),
         ("worker", &worker),
         ("finder", &finder.wasm),
-        ("gallery", &cards),
+        ("cards", &cards),
         ("tour", &tour),
     ];
     let files = files.map(|(role, file)| {

@@ -1,7 +1,7 @@
 // Loads the page's files, and starts its program. `tools/page-build` fills in the built files, and removes these comments.
 
 /** @typedef {{ name: string, integrity: string, size: number }} PageFile */
-/** @type {Record<"program" | "worker" | "finder" | "gallery" | "tour", PageFile>} */
+/** @type {Record<"program" | "worker" | "finder" | "cards" | "tour", PageFile>} */
 const files = JSON.parse('@FILES@');
 /** @type {string} The address of the service worker, or "" if this build has none. */
 const serviceWorker = "@OFFLINE@";
@@ -85,7 +85,7 @@ const startWorker = async () => {
 const loadText = async (file) => new TextDecoder().decode(await load(file));
 
 // The program asks for these with an event: see `request_boot_resource`.
-const resources = { worker: startWorker, gallery: () => loadText(files.gallery), tour: () => loadText(files.tour) };
+const resources = { worker: startWorker, cards: () => loadText(files.cards), tour: () => loadText(files.tour) };
 for (const [name, get] of Object.entries(resources))
   addEventListener(`raftarium:${name}`, (event) => {
     if (event instanceof CustomEvent) event.detail[name] = get();
@@ -155,7 +155,7 @@ try {
   await wasm_bindgen({ module_or_path: program });
   if (!isSingleFile && query.get("embed") !== "1") {
     // No later click waits for the network. If a file fails here, the click that needs it tries again.
-    await Promise.allSettled([files.tour, files.gallery, files.worker, files.finder].map(load));
+    await Promise.allSettled([files.tour, files.cards, files.worker, files.finder].map(load));
     // A page that watches a cluster must have the version of the program that serves it.
     if (serviceWorker && self === top && !query.has("live")) void storeForOfflineUse();
   }

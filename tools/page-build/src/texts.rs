@@ -1,4 +1,4 @@
-//! The texts that the page loads on demand: the gallery's cards and the tour's chapters.
+//! The texts that the page loads on demand: the cards and the tour's chapters.
 
 use std::path::Path;
 
@@ -7,8 +7,8 @@ use anyhow::Result;
 use crate::files::{list, read_text, source};
 
 /// Returns the cards of Break Raft.
-pub(crate) fn gallery() -> Result<String> {
-    read_for_page(&source("web/gallery/cards.txt"))
+pub(crate) fn cards() -> Result<String> {
+    read_for_page(&source("web/cards.txt"))
 }
 
 /// Returns the tour's chapters, separated by form feeds. `crates/raft-lab/src/modes/chapter/tour.rs` reads them.

@@ -147,7 +147,7 @@ impl App {
             Command::UpdatePage => menu::update_page(),
             Command::Tour => self.visit.open(FullPage::Chapters),
             Command::Lab => self.visit.open(Section::Lab),
-            Command::Gallery => self.visit.open(Section::Gallery),
+            Command::Cards => self.visit.open(Section::Cards),
             Command::Logs => self.visit.open(Section::Logs),
             Command::Challenges => self.visit.open(Section::Challenge),
             Command::Glossary => return open(Overlay::Glossary(None)),

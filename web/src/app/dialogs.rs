@@ -3,8 +3,8 @@
 use crate::app::{App, Msg};
 use crate::features::actions::sides::proposed_side;
 use crate::features::autosave;
+use crate::features::cards::state as cards;
 use crate::features::challenges::state as challenges;
-use crate::features::gallery::state as gallery;
 use crate::features::layout::{FullPage, Overlay, has_wide_header};
 use crate::features::members::state as members;
 use crate::features::menu::list::Menu;
@@ -94,11 +94,11 @@ impl App {
     pub(super) fn full_page_view(&self, ctx: &Context<Self>) -> Option<Html> {
         let (page, link, strip) = (&self.page(ctx), ctx.link(), &self.panels.strip);
         Some(match self.visit.layout.full_page.as_ref()? {
-            FullPage::Cards => gallery::list(
+            FullPage::Cards => cards::list(
                 page,
                 &self.visit.cards,
                 rules::invitation(),
-                link.callback(Msg::Gallery),
+                link.callback(Msg::Cards),
             ),
             FullPage::Chapters => chapters(page, self.visit.last_step(), &self.tour.onpress()),
             FullPage::Challenges => challenges::list(page, self.visit.host(), &self.tour.onpress()),
@@ -108,11 +108,11 @@ impl App {
             }
             FullPage::Trace => {
                 let trace = self.panels.trace.as_deref()?;
-                let card = gallery::single(
+                let card = cards::single(
                     page,
                     &self.visit.cards,
                     trace.card.as_deref(),
-                    &link.callback(Msg::Gallery),
+                    &link.callback(Msg::Cards),
                 );
                 trace::view::page(trace, card, page.onleave())
             }

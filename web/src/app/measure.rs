@@ -42,7 +42,7 @@ impl App {
         let flags = [
             self.has_form_on_stage(),
             self.has_writing_switch(),
-            self.visit.lab.presentation().section == Section::Gallery,
+            self.visit.lab.presentation().section == Section::Cards,
             self.visit.lab.is_in_lesson(),
             self.visit.lab.is_in_chapter(),
             self.visit.layout.slides,
@@ -113,7 +113,7 @@ impl App {
     /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
     fn notes_height(&self, top: f64) -> f64 {
         let reserved = match self.visit.lab.presentation().section {
-            Section::Gallery => CARD_LINE_HEIGHTS[usize::from(self.visit.layout.compact)],
+            Section::Cards => CARD_LINE_HEIGHTS[usize::from(self.visit.layout.compact)],
             _ => 0.0,
         };
         let bottom = |selector| {

@@ -25,9 +25,9 @@ use crate::browser::{self, crash, storage};
 use crate::features::actions::state::{self as popovers, Popovers};
 use crate::features::autosave;
 use crate::features::branches::state::{self as branches, Comparison};
+use crate::features::cards::view::CardsAction;
 use crate::features::client::state::{self as client, CommandForm};
 use crate::features::embed::state::{self as embed, Embedded};
-use crate::features::gallery::view::GalleryAction;
 use crate::features::given::state::{self as given, Editor};
 use crate::features::layout::{FullPage, Panel, is_compact};
 use crate::features::live::state::{self as live, Live, Visibility};
@@ -77,7 +77,7 @@ pub enum Msg {
     Client(client::Msg),
     Embed(embed::Msg),
     Export(export::Msg),
-    Gallery(GalleryAction),
+    Cards(CardsAction),
     Given(given::Msg),
     Import(import::Msg),
     Live(live::Msg),
@@ -358,7 +358,7 @@ impl App {
 
     /// Returns `true` while the introduction hides most controls.
     fn is_newcomer(&self) -> bool {
-        self.visit.lab.is_in_opening() && self.is_interactive() && self.visit.section() != Section::Gallery
+        self.visit.lab.is_in_opening() && self.is_interactive() && self.visit.section() != Section::Cards
     }
 
     /// Returns `true` in the lab of a phone. It has a single row of buttons, and its command field opens from the client.

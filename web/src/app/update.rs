@@ -2,8 +2,8 @@
 
 use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
+use crate::features::cards::state as cards;
 use crate::features::embed::lesson as embed_lesson;
-use crate::features::gallery::state as gallery;
 use crate::features::layout::{FullPage, Overlay, Panel, is_compact};
 use crate::features::live::state as live;
 use crate::features::members::state as members;
@@ -90,7 +90,7 @@ impl App {
                 .as_mut()
                 .map_or(Reply::NOTHING, |embed| embed.update(msg, &mut self.visit)),
             Msg::Export(msg) => sharing.export.update(msg, lab),
-            Msg::Gallery(msg) => gallery::update(msg, &mut self.visit),
+            Msg::Cards(msg) => cards::update(msg, &mut self.visit),
             Msg::Given(msg) => panels.logs.update(msg, lab, runs),
             Msg::Import(msg) => sharing.import.update(msg, lab, self.live.is_watching()),
             Msg::Members(msg) => members::update(msg, lab),
@@ -241,8 +241,8 @@ impl App {
             Request::ClosePage => self.visit.close_page(),
             Request::RevealStage => layout.reveal_stage(),
             Request::GoTo(route) => self.visit.open(route),
-            Request::NextCard => gallery::open_next(&mut self.visit),
-            Request::CompareCard => gallery::compare(&mut self.visit),
+            Request::NextCard => cards::open_next(&mut self.visit),
+            Request::CompareCard => cards::compare(&mut self.visit),
             Request::LeaveCard => self.visit.leave_card(),
             Request::OpenSection(section) => self.visit.open_section(section),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),

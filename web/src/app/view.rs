@@ -3,12 +3,12 @@
 use crate::app::{App, Msg, links};
 use crate::browser;
 use crate::features::branches::state as branches;
+use crate::features::cards::view::violation_line;
 use crate::features::challenges::controls as challenge;
 use crate::features::client::writing;
 use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
-use crate::features::gallery::view::violation_line;
 use crate::features::given::view as logs;
 use crate::features::invariants::view::rule_off;
 use crate::features::layout::{Overlay, Panel};
@@ -252,7 +252,7 @@ impl App {
     }
 
     /// Returns a callback that replays the run with all rules enabled. Returns `None` if no rule is disabled,
-    /// in a presentation, and for lessons and gallery cards, whose runs need the disabled rule.
+    /// in a presentation, and for lessons and cards, whose runs need the disabled rule.
     pub(super) fn onenable(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let deviations = &self.shown.invariants.deviations;
         if deviations.switches.is_empty() || self.visit.layout.slides || self.visit.lab.is_in_lesson() {

@@ -1,6 +1,6 @@
 //! The browser as a visit needs it. No other file writes the address or the browser's history.
 
-use crate::browser::{self, address, crash, gallery, storage, window};
+use crate::browser::{self, address, crash, lesson_files, storage, window};
 use raft_lab::visit::host::{File, Host, Timer};
 use raft_sim::Recording;
 use std::cell::Cell;
@@ -116,8 +116,8 @@ impl Host for Browser {
         let onfile = self.onfile.clone();
         yew::platform::spawn_local(async move {
             let text = match file {
-                File::Chapters => gallery::chapters().await,
-                File::Cards => gallery::cards().await,
+                File::Chapters => lesson_files::chapters().await,
+                File::Cards => lesson_files::cards().await,
             };
             onfile.emit((file, text));
         });

@@ -7,11 +7,11 @@
 pub mod actions;
 pub mod autosave;
 pub mod branches;
+pub mod cards;
 pub mod challenges;
 pub mod client;
 pub mod command_button;
 pub mod embed;
-pub mod gallery;
 pub mod given;
 pub mod inspector;
 pub mod invariants;

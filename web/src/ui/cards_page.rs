@@ -1,4 +1,4 @@
-//! Full-width page below the header. Used for the gallery, the challenges, traces and strips.
+//! Full-width page below the header. Used for Break Raft, the challenges, traces and strips.
 //!
 //! The page is a dialog element, but not a modal one, because the buttons in the header must still work.
 

@@ -229,7 +229,7 @@ fn card_is_never_called_the_mistake_of_the_program() {
 
 #[test]
 fn cards_have_the_titles_of_break_raft() {
-    let page = include_str!("../../../../web/gallery/cards.txt");
+    let page = include_str!("../../../../web/cards.txt");
     let cards: toml::Table = include_str!("../../exams/cards.toml").parse().unwrap();
     for (name, card) in &cards {
         let (_, text) = page.split_once(&format!("\ncard: {name}\n")).expect(name);
@@ -247,7 +247,7 @@ fn cards_have_the_titles_of_break_raft() {
 #[test]
 #[ignore = "takes minutes"]
 fn every_alarm_for_the_switch_of_a_card_leads_to_a_card_and_has_true_panels() {
-    let page = include_str!("../../../../web/gallery/cards.txt");
+    let page = include_str!("../../../../web/cards.txt");
     let is_of_core =
         |switch: &&str| raft::RuleSet::set(&mut raft::Rules::ALL.clone(), switch, false).is_some();
     let mut wrong = Vec::new();

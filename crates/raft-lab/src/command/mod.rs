@@ -174,7 +174,7 @@ pub enum Command {
     Lab,
     Tour,
     Glossary,
-    Gallery,
+    Cards,
     Logs,
     Challenges,
     /// End the presentation, the explanation or the comparison of branches. If there is none of them, clear
@@ -242,7 +242,7 @@ impl Command {
             Section::Lab => Self::Lab,
             Section::Tour => Self::Tour,
             Section::Challenge => Self::Challenges,
-            Section::Gallery => Self::Gallery,
+            Section::Cards => Self::Cards,
             Section::Logs => Self::Logs,
         }
     }

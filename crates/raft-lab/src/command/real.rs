@@ -66,11 +66,7 @@ mod tests {
         };
         let text = |command: Command| command.refusal(&facts).unwrap_or_default();
         assert!(text(Command::CopyLink).contains("raftarium incident save"));
-        for command in [
-            Command::Reset,
-            Command::Gallery,
-            Command::Scene(Scene::StopLeader),
-        ] {
+        for command in [Command::Reset, Command::Cards, Command::Scene(Scene::StopLeader)] {
             assert_eq!(text(command), texts::NO_OTHER_RUNS.now(), "{command:?}");
         }
         for command in [
@@ -102,7 +98,7 @@ mod tests {
         ] {
             assert!(command.refusal(&facts).is_some(), "{command:?}");
         }
-        for command in [Command::Gallery, Command::Scene(Scene::StopLeader), Command::Stop] {
+        for command in [Command::Cards, Command::Scene(Scene::StopLeader), Command::Stop] {
             assert_eq!(command.refusal(&facts), None, "{command:?}");
         }
     }

@@ -619,7 +619,7 @@ pub const TABLE: &[Entry] = &[
         || (Text::new("Glossary", "Glossar"),
             Text::new("Explain the words that Raft uses.", "Erklärt die Begriffe von Raft.")),
         Page),
-    entry(Command::Gallery, Group::Page, "gallery", &[],
+    entry(Command::Cards, Group::Page, "gallery", &[],
         || (Text::new("Break Raft", "Raft knacken"),
             Text::new("Show what breaks when a rule of Raft is switched off.", "Zeigt, was kaputtgeht, wenn eine Regel von Raft fehlt.")),
         Page).needs(Requirement::OtherRuns),

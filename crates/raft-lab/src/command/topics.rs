@@ -50,7 +50,7 @@ impl Topic {
         // A chapter explains its topic. A card shows one bug, a rule is code, and a challenge only sets a task.
         let weight = match section {
             Command::Tour => 1.15,
-            Command::Gallery | Command::Rules | Command::Challenges => 0.9,
+            Command::Cards | Command::Rules | Command::Challenges => 0.9,
             _ => 1.1,
         };
         let name = if section == Command::Glossary { &title } else { "" };
@@ -132,7 +132,7 @@ pub fn topics(cards: &[Card]) -> Vec<Topic> {
         sentences.push(at(&address, sentence(card.off.says(language()))));
         let keywords = format!("{} {}", card.name, card.breaks.map_or("", i18n::invariant_name));
         topics.push(Topic::new(
-            Command::Gallery,
+            Command::Cards,
             &address,
             chapter.title.plain(language()),
             keywords,

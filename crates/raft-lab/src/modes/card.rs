@@ -118,7 +118,7 @@ impl Mode for OpenCard {
 
     fn presentation(&self) -> Presentation {
         Presentation {
-            section: Section::Gallery,
+            section: Section::Cards,
             ..self.chapter.presentation()
         }
     }

@@ -11,13 +11,13 @@ pub enum Section {
     Lab,
     Tour,
     Challenge,
-    Gallery,
+    Cards,
     Logs,
 }
 
 impl Section {
     /// In the order of the header.
-    pub const ALL: [Self; 5] = [Self::Tour, Self::Lab, Self::Gallery, Self::Logs, Self::Challenge];
+    pub const ALL: [Self; 5] = [Self::Tour, Self::Lab, Self::Cards, Self::Logs, Self::Challenge];
 }
 
 /// The default is the lab with all its controls.

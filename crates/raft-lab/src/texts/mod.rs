@@ -1,7 +1,7 @@
 //! Texts of the lab's notices, refusals and explanations.
 
 mod branches;
-mod gallery;
+mod cards;
 mod live;
 mod members;
 mod menu;
@@ -9,7 +9,7 @@ mod timeline;
 mod tour;
 
 pub use branches::*;
-pub use gallery::*;
+pub use cards::*;
 pub use live::*;
 pub use members::*;
 pub use menu::*;

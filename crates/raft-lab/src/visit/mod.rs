@@ -220,7 +220,7 @@ impl Visit {
         match self.layout.full_page {
             Some(FullPage::Chapters) => Section::Tour,
             Some(FullPage::Challenges) => Section::Challenge,
-            Some(FullPage::Cards) => Section::Gallery,
+            Some(FullPage::Cards) => Section::Cards,
             _ => self.lab.presentation().section,
         }
     }

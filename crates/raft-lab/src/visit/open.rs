@@ -89,7 +89,7 @@ impl Visit {
             Some(open) if self.card_of_trace.as_ref() == Some(&open.card().name) => {
                 self.open(Route::from(Place::Lab).under(FullPage::Trace));
             }
-            _ => self.open(Section::Gallery),
+            _ => self.open(Section::Cards),
         }
     }
 

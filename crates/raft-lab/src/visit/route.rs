@@ -86,7 +86,7 @@ impl From<Section> for Route {
             Section::Lab => Place::Lab.into(),
             Section::Tour => Place::Tour.into(),
             Section::Challenge => FullPage::Challenges.into(),
-            Section::Gallery => FullPage::Cards.into(),
+            Section::Cards => FullPage::Cards.into(),
             Section::Logs => Place::Logs(crate::modes::place::LogsPlace::default()).into(),
         }
     }

@@ -1,4 +1,4 @@
-//! Parses the lines that only cards have. `web/gallery/cards.txt` describes them.
+//! Parses the lines that only cards have. `web/cards.txt` describes them.
 
 use super::lines::{Line, lines};
 use super::words::Words;

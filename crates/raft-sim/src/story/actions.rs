@@ -1,5 +1,5 @@
 //! Descriptions of actions. They do not say who performed the action, because that is not always the viewer:
-//! the run may come from a file, a link or the gallery.
+//! the run may come from a file, a link or Break Raft.
 
 use super::messages::message;
 use super::{Description, Importance, Language, and, command, description};

@@ -518,7 +518,7 @@ fn event_descriptions_use_earlier_events_of_the_journal() {
     panic!("{superseded} commands, {duplicates} duplicates");
 }
 
-/// A run may come from a link, a file or the gallery, so its viewer is not always the person who performed
+/// A run may come from a link, a file or Break Raft, so its viewer is not always the person who performed
 /// its actions.
 #[test]
 fn action_descriptions_do_not_mention_the_user() {

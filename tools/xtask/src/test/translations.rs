@@ -13,7 +13,7 @@ const RUST_FILES: [&str; 4] = [
 const LESSON_FILES: [&str; 3] = [
     "crates/raft-lessons/chapters",
     "crates/raft-lessons/challenges",
-    "web/gallery/cards.txt",
+    "web/cards.txt",
 ];
 /// The keys of a lesson file whose values are read by people.
 const TEXT_KEYS: &str =

@@ -1,7 +1,7 @@
 //! The command palette: a search field and its results. The focus stays in the field; the arrow keys select a
 //! result and Enter runs it.
 
-use crate::browser::gallery;
+use crate::browser::lesson_files;
 use crate::features::menu::texts;
 use crate::ui::dialogs::Dialog;
 use crate::ui::widgets::input;
@@ -35,10 +35,10 @@ fn choose_if_available(hit: &Hit, onchoose: &Callback<Choice>) {
 
 /// Leaves out the lessons whose file cannot be fetched. The palette tries again when it is next opened.
 async fn fetch_topics(place: Option<Place>) -> Vec<Topic> {
-    if let Some(file) = gallery::chapters().await {
+    if let Some(file) = lesson_files::chapters().await {
         tour::keep(&file);
     }
-    let cards = gallery::cards()
+    let cards = lesson_files::cards()
         .await
         .and_then(|file| Card::parse_all(&file).ok());
     let mut topics = topics(&cards.unwrap_or_default());

@@ -58,7 +58,7 @@ pub fn footer(page: &Page, caption: &Caption, progress: &Progress) -> Html {
                 { play_button(page.facts, &page.on(Request::Command)) }
                 if progress.has_ended {
                     <div class="opening-exits">
-                        { door(page, "gallery", texts::TO_CARDS, || Request::go_to(Section::Gallery)) }
+                        { door(page, "gallery", texts::TO_CARDS, || Request::go_to(Section::Cards)) }
                         { door(page, "lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
                     </div>
                 } else {

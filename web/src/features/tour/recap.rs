@@ -13,9 +13,9 @@ fn next_steps() -> [(&'static str, Text, Text, Press); 4] {
         ("extras", texts::EXTRAS, texts::EXTRAS_HELP, Press::Chapters),
         (
             "gallery",
-            Command::Gallery.label(),
-            texts::RECAP_GALLERY,
-            Press::Section(Section::Gallery),
+            Command::Cards.label(),
+            texts::RECAP_CARDS,
+            Press::Section(Section::Cards),
         ),
         (
             "challenges",

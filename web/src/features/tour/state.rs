@@ -119,7 +119,7 @@ fn handle(press: Press, lab: &mut Lab) -> Option<Request> {
                 challenge::built_in(number)?.name,
             )));
         }
-        Press::Chapters if lab.modes().card().is_some() => return Some(Request::go_to(Section::Gallery)),
+        Press::Chapters if lab.modes().card().is_some() => return Some(Request::go_to(Section::Cards)),
         Press::Compare => return Some(Request::CompareCard),
         Press::Chapters => return Some(Request::go_to(FullPage::Chapters)),
         Press::Section(section) => return Some(Request::OpenSection(section)),

@@ -120,7 +120,7 @@ pub const RECAP_POINTS: [Text; 5] = [
         "Regel 2: Ein Leader zählt nur Kopien von Einträgen aus seinem eigenen Term. Ältere werden mit einem neuen Wert oder einem No-op committet.",
     ),
 ];
-pub const RECAP_GALLERY: Text = Text::new(
+pub const RECAP_CARDS: Text = Text::new(
     "Switch off a rule and see what is lost.",
     "Schalte eine Regel ab und sieh, was verloren geht.",
 );

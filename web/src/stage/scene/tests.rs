@@ -158,7 +158,7 @@ fn link_shows_in_which_directions_it_is_cut() {
 }
 
 pub(crate) fn cards() -> Vec<Rc<Card>> {
-    let cards = Card::parse_all(include_str!("../../../gallery/cards.txt"));
+    let cards = Card::parse_all(include_str!("../../../cards.txt"));
     cards.unwrap().into_iter().map(Rc::new).collect()
 }
 

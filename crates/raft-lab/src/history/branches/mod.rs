@@ -69,7 +69,7 @@ pub struct Branches {
     previous: Option<BranchId>,
     /// Deleted branches that can be restored. The most recently deleted branch is last.
     deleted: Vec<Branch>,
-    /// Branches that are set aside: they are hidden while a chapter, a challenge or a gallery card is open.
+    /// Branches that are set aside: they are hidden while a chapter, a challenge or a card is open.
     aside: Vec<Branch>,
     next_id: u32,
     changes: u64,

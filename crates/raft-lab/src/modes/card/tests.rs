@@ -10,11 +10,7 @@ use raft_sim::{Event, EventId, EventKind, Invariant, Observed, Settings, letter}
 use std::collections::BTreeSet;
 
 fn file() -> String {
-    std::fs::read_to_string(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../web/gallery/cards.txt"
-    ))
-    .unwrap()
+    std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/cards.txt")).unwrap()
 }
 
 pub(crate) fn cards() -> Vec<Rc<Card>> {

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-const CARDS: &str = include_str!("../../../../../web/gallery/cards.txt");
+const CARDS: &str = include_str!("../../../../../web/cards.txt");
 /// Safari allows this many changes of the address in this many milliseconds.
 const CHANGES_MAX: (usize, u64) = (100, 30_000);
 

@@ -306,7 +306,7 @@ impl Walk {
                 self.leave("Lab", |visit| visit.open_section(Section::Lab));
             }
             3 => {
-                let list = [Section::Gallery, Section::Challenge][self.below(2)];
+                let list = [Section::Cards, Section::Challenge][self.below(2)];
                 if page.is_none() && sheet.is_none() {
                     self.cover(format!("{list:?}"), |visit| visit.open_section(list));
                 } else if page.is_none() || section != list {

@@ -1,7 +1,7 @@
 //! What the buttons of Break Raft do.
 
-use crate::features::gallery::made::made_now;
-use crate::features::gallery::view::{Gallery, GalleryAction, card_view, place_of, without_cards};
+use crate::features::cards::made::made_now;
+use crate::features::cards::view::{CardList, CardsAction, card_view, place_of, without_cards};
 use crate::features::page::Page;
 use crate::features::request::Reply;
 use raft_lab::modes::presentation::Section;
@@ -9,10 +9,10 @@ use raft_lab::visit::{Cards, Visit};
 use std::rc::Rc;
 use yew::prelude::*;
 
-pub fn update(action: GalleryAction, visit: &mut Visit) -> Reply {
+pub fn update(action: CardsAction, visit: &mut Visit) -> Reply {
     match action {
-        GalleryAction::Fetch => visit.fetch_cards(),
-        GalleryAction::Begin(card) => visit.open(place_of(&card)),
+        CardsAction::Fetch => visit.fetch_cards(),
+        CardsAction::Begin(card) => visit.open(place_of(&card)),
     }
     Reply::RENDER
 }
@@ -20,7 +20,7 @@ pub fn update(action: GalleryAction, visit: &mut Visit) -> Reply {
 pub fn open_next(visit: &mut Visit) {
     match visit.next_card() {
         Some(card) => visit.open(place_of(card)),
-        None => visit.open(Section::Gallery),
+        None => visit.open(Section::Cards),
     }
 }
 
@@ -32,8 +32,8 @@ pub fn compare(visit: &mut Visit) {
 }
 
 /// The page with all cards, below an invitation.
-pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<GalleryAction>) -> Html {
-    html! { <Gallery cache={cards.clone()} {invitation} address_of={page.address_of.clone()} {onpress} onclose={page.onleave()} /> }
+pub fn list(page: &Page, cards: &Cards, invitation: Html, onpress: Callback<CardsAction>) -> Html {
+    html! { <CardList cache={cards.clone()} {invitation} address_of={page.address_of.clone()} {onpress} onclose={page.onleave()} /> }
 }
 
 /// The card with this name, as the list shows it. `None` if there is none.
@@ -41,7 +41,7 @@ pub fn single(
     page: &Page,
     cards: &Cards,
     name: Option<&str>,
-    onpress: &Callback<GalleryAction>,
+    onpress: &Callback<CardsAction>,
 ) -> Option<Html> {
     let name = name?;
     let Cards::Loaded(cards) = cards else {

@@ -1,4 +1,4 @@
-//! Pictures for the gallery's cards: the logs or the nodes at the moment of the bet, before any damage.
+//! Pictures for the cards: the logs or the nodes at the moment of the bet, before any damage.
 
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::scene::{Cut, links};

@@ -1,9 +1,9 @@
 //! Views of Break Raft: the list of cards, and the line above the stage of one.
 
-use crate::features::gallery::drawing::drawing;
-use crate::features::gallery::made::{made, use_pictures};
-use crate::features::gallery::picture::Picture;
-use crate::features::gallery::texts as words;
+use crate::features::cards::drawing::drawing;
+use crate::features::cards::made::{made, use_pictures};
+use crate::features::cards::picture::Picture;
+use crate::features::cards::texts as words;
 use crate::features::invariants::content::InvariantsView;
 use crate::features::page::AddressOf;
 use crate::i18n;
@@ -17,9 +17,9 @@ use raft_lab::visit::Cards;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// A button or card that was pressed in the gallery.
+/// A button or card that was pressed in Break Raft.
 #[derive(Clone, Debug)]
-pub enum GalleryAction {
+pub enum CardsAction {
     /// Load the cards again.
     Fetch,
     /// Open a card at its first step.
@@ -27,18 +27,18 @@ pub enum GalleryAction {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct GalleryProps {
+pub struct CardListProps {
     pub cache: Cards,
     /// A link above the cards.
     pub invitation: Html,
     pub address_of: AddressOf,
-    pub onpress: Callback<GalleryAction>,
+    pub onpress: Callback<CardsAction>,
     pub onclose: Callback<()>,
 }
 
 /// Page with all cards.
 #[component]
-pub fn Gallery(props: &GalleryProps) -> Html {
+pub fn CardList(props: &CardListProps) -> Html {
     let cards = match &props.cache {
         Cards::Loaded(cards) => cards.clone(),
         _ => Vec::new(),
@@ -62,7 +62,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     };
     use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
-        <CardsPage name="gallery" title={Command::Gallery.label().now()} says={words::GALLERY_HELP.now()}
+        <CardsPage name="gallery" title={Command::Cards.label().now()} says={words::CARDS_HELP.now()}
                    onclose={props.onclose.clone()}>
             { props.invitation.clone() }
             { body }
@@ -71,13 +71,13 @@ pub fn Gallery(props: &GalleryProps) -> Html {
 }
 
 /// Says that the cards are loading, or offers to load them again.
-pub(super) fn without_cards(cards: &Cards, onpress: &Callback<GalleryAction>) -> Html {
+pub(super) fn without_cards(cards: &Cards, onpress: &Callback<CardsAction>) -> Html {
     html! {
         if matches!(cards, Cards::Failed) {
             <div role="alert">
                 <p>{ words::NOT_LOADED.now() }</p>
                 <button type="button" class="button" data-command="gallery-again"
-                        onclick={onpress.reform(|_: MouseEvent| GalleryAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
+                        onclick={onpress.reform(|_: MouseEvent| CardsAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
             </div>
         } else {
             <p role="status">{ words::LOADING.now() }</p>
@@ -97,10 +97,10 @@ pub(super) fn card_view(
     card: &Rc<Card>,
     picture: Option<&Picture>,
     address_of: &AddressOf,
-    onpress: &Callback<GalleryAction>,
+    onpress: &Callback<CardsAction>,
 ) -> Html {
     let shared = Rc::clone(card);
-    let onclick = on_plain_click(onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared))));
+    let onclick = on_plain_click(onpress.reform(move |_| CardsAction::Begin(Rc::clone(&shared))));
     html! {
         <li key={card.name.clone()}>
             <a class="run-card" href={address_of.emit(place_of(card).into())} data-card={card.name.clone()} {onclick}>

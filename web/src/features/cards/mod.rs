@@ -1,4 +1,4 @@
-//! Gallery of runs that fail because one rule of Raft is switched off.
+//! Break Raft: cards with runs that fail because one rule of Raft is switched off.
 
 pub mod drawing;
 pub mod made;

@@ -1,4 +1,4 @@
-//! Texts about a gallery card's runs.
+//! Texts about a card's runs.
 
 use crate::i18n::Text;
 

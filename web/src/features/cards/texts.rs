@@ -1,9 +1,9 @@
-//! Texts of the gallery. The texts of the cards are in `web/gallery/cards.txt`.
+//! Texts of Break Raft. The texts of the cards are in `web/cards.txt`.
 
 use crate::i18n::Text;
 use raft_lab::say;
 
-pub const GALLERY_HELP: Text = Text::new(
+pub const CARDS_HELP: Text = Text::new(
     "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. In each topic, easy cards come first.",
     "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel. In jedem Thema stehen die leichten Karten vorn.",
 );

@@ -60,7 +60,7 @@ test("the gallery fills the window below the header, takes the focus and returns
   expect(Math.round(body!.y)).toBe(Math.round(head!.y + head!.height));
   expect(Math.round(body!.y + body!.height)).toBe(page.viewportSize()!.height);
   expect(Math.round(body!.width)).toBe(page.viewportSize()!.width);
-  // The lab below the gallery cannot be used, but the header can.
+  // The lab below Break Raft cannot be used, but the header can.
   await expect(page.locator("main")).toHaveAttribute("inert", "");
   await page.keyboard.press("Escape");
   await expect(list(lab)).toHaveCount(0);

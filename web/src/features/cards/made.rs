@@ -2,7 +2,7 @@
 //! one, and the browser can redraw the page after each of them.
 
 use crate::browser::set_timeout;
-use crate::features::gallery::picture::Picture;
+use crate::features::cards::picture::Picture;
 use crate::i18n::language;
 use raft_lab::modes::card::Card;
 use raft_sim::SortedMap;
@@ -16,7 +16,7 @@ const PAUSE_MILLIS: i32 = 12;
 type PictureCache = SortedMap<(usize, String), Option<Rc<Picture>>>;
 
 thread_local! {
-    /// Pictures by language and card name. They are kept after the gallery is closed.
+    /// Pictures by language and card name. They are kept after Break Raft is closed.
     static PICTURE_CACHE: RefCell<PictureCache> = const { RefCell::new(SortedMap::new()) };
 }
 

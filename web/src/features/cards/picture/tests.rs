@@ -1,4 +1,4 @@
-//! Tests for the pictures of the gallery's cards.
+//! Tests for the pictures of the cards.
 
 use super::*;
 use crate::stage::board::cell::{Cell, Status};

@@ -1,7 +1,7 @@
 //! SVG drawing of a card's picture. Screen readers skip it, because the card's question describes the
 //! same situation.
 
-use crate::features::gallery::picture::{Disc, Picture};
+use crate::features::cards::picture::{Disc, Picture};
 use crate::i18n;
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::scene::hue;
