@@ -10,7 +10,7 @@ thread_local! {
 
 /// Makes [`seconds`] show the time of day, for a run of a real cluster that began this many microseconds after
 /// 1970. Returns `true` if that changes the texts.
-pub fn set_clock_origin(origin: Option<u64>) -> bool {
+pub(crate) fn set_clock_origin(origin: Option<u64>) -> bool {
     ORIGIN.replace(origin) != origin
 }
 

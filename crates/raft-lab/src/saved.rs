@@ -19,7 +19,7 @@ const PREFERS: &str = "\nprefers ";
 /// A line after that, if the page keeps failing.
 pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 /// Maximum total length of all saved recordings, in characters.
-pub const SAVED_CHARS_MAX: usize = 1 << 20;
+pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
 const RECENT_RUNS_MAX: usize = 10;
 /// Maximum length of a recording in the list of recent runs, in characters.
@@ -260,7 +260,7 @@ impl Recent {
 }
 
 /// Parses the list of recent runs, latest first. Invalid lines are skipped.
-pub fn read_recent(text: &str) -> Vec<Recent> {
+pub(crate) fn read_recent(text: &str) -> Vec<Recent> {
     let line = |line: &str| {
         let mut parts = line.split(' ');
         Some(Recent {
@@ -277,7 +277,7 @@ pub fn read_recent(text: &str) -> Vec<Recent> {
     text.lines().filter_map(line).take(RECENT_RUNS_MAX).collect()
 }
 
-pub fn write_recent(list: &[Recent]) -> String {
+pub(crate) fn write_recent(list: &[Recent]) -> String {
     let mut text = String::new();
     for run in list {
         let Recent {

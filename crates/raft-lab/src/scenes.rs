@@ -11,7 +11,7 @@ use raft_sim::{
 };
 
 /// The client's first command when the page opens, and in most scenes.
-pub const FIRST_COMMAND: &str = "set x 5";
+pub(crate) const FIRST_COMMAND: &str = "set x 5";
 /// Simulated time between the start of a scene and its first interesting event. At speed 1/50, it takes one
 /// second.
 const LEAD_IN: Micros = Micros::from_millis(20);
@@ -111,7 +111,7 @@ impl Scene {
     }
 
     /// Prepares the run of a scene. Fails if the run does not reach the situation that the scene shows.
-    pub fn stage_with(self, variant: Variant) -> Result<PreparedScene, Failed> {
+    pub(crate) fn stage_with(self, variant: Variant) -> Result<PreparedScene, Failed> {
         let settings = Settings {
             check_quorum: self != Self::TwoLeaders,
             // Pre-votes would take more than half of the steps of a split vote.

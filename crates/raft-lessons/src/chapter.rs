@@ -154,7 +154,7 @@ impl Stop {
     /// Maximum number of outlines at a tour stop. More would be hard to tell apart.
     pub const LOOPS_MAX: usize = 3;
     /// Maximum number of notes at a tour stop. The log board has two lines for those that do not fit in a row.
-    pub const NOTES_MAX: usize = 2;
+    pub(crate) const NOTES_MAX: usize = 2;
 
     /// Returns the text to show. Pass `true` as `done` if the `wait` condition is already true.
     #[must_use]

@@ -40,7 +40,7 @@ impl LessonLink {
     pub const LETTERS_MAX: usize = 8 * 1024;
     /// Maximum length of the text in bytes. It is larger than the limit of the parser, so that the parser can
     /// report a lesson that is too long.
-    pub const TEXT_MAX: usize = 128 * 1024;
+    pub(crate) const TEXT_MAX: usize = 128 * 1024;
 
     /// Encodes the lesson as the part of a link after the `#`.
     ///

@@ -391,7 +391,7 @@ impl Cluster {
     /// Number of running voters, and of all voters, in the same voter set as
     /// [`running_and_majority`](Self::running_and_majority).
     #[must_use]
-    pub fn running_voters(&self) -> (u32, u32) {
+    pub(crate) fn running_voters(&self) -> (u32, u32) {
         let configuration = self.configuration();
         let sets = [configuration.voters(), configuration.outgoing()];
         let counted = sets

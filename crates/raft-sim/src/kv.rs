@@ -21,7 +21,7 @@ use std::fmt;
 /// Maximum length of a key in bytes.
 pub const KEY_BYTES_MAX: usize = 64;
 /// Key of commands that are typed without one.
-pub const DEFAULT_KEY: &str = "x";
+pub(crate) const DEFAULT_KEY: &str = "x";
 
 /// Command for the state machine: `set x 5`, `add x 2`, `delete x` or `cas x 5 7`. Without a key, it applies
 /// to `x`.

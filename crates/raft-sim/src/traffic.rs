@@ -26,7 +26,7 @@ use raft::Micros;
 /// The key that routine writes set.
 pub const KEY: &str = "n";
 /// The key that the two clients of a split network set.
-pub const SPLIT_KEY: &str = "x";
+pub(crate) const SPLIT_KEY: &str = "x";
 /// The usual time from an answer to the next write.
 pub const PAUSE: Micros = Micros::from_millis(40);
 /// The shortest pause. Without one, a cluster without delays would write forever at one instant.

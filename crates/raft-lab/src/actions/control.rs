@@ -7,7 +7,7 @@ use raft_sim::{Action, Cluster, DiskSettings, Micros, NodeId, Observed, Role, Ru
 
 /// Applies a preset to all links, disks and timeouts. Settings that already match the preset stay as they
 /// are.
-pub fn choose_preset(lab: &mut Lab, preset: Preset) {
+pub(crate) fn choose_preset(lab: &mut Lab, preset: Preset) {
     let before = timeouts(lab.cluster());
     if lab.act_together(preset.actions(lab.cluster())) {
         let after = timeouts(lab.cluster());
@@ -70,7 +70,7 @@ fn base_timing(cluster: &Cluster) -> Timing {
 }
 
 /// Gives each node a fixed election timeout, evenly spread, so that the same node always times out first.
-pub fn spread_timers(lab: &mut Lab) {
+pub(crate) fn spread_timers(lab: &mut Lab) {
     let base = base_timing(lab.cluster());
     let nodes: Vec<NodeId> = lab.cluster().node_ids().collect();
     let (min, max) = (base.election_timeout_min.0, base.election_timeout_max.0);
@@ -86,7 +86,7 @@ pub fn spread_timers(lab: &mut Lab) {
 
 /// Gives all nodes the same election timeout. If there is no leader, the election timers of all followers
 /// expire immediately.
-pub fn align_timers(lab: &mut Lab) {
+pub(crate) fn align_timers(lab: &mut Lab) {
     let base = base_timing(lab.cluster());
     let cluster = lab.cluster();
     let timing = only(base, base.election_timeout_min);
@@ -113,7 +113,7 @@ pub fn align_timers(lab: &mut Lab) {
 }
 
 /// Restores the timeouts from the settings of the run.
-pub fn restore_default_timers(lab: &mut Lab) {
+pub(crate) fn restore_default_timers(lab: &mut Lab) {
     let timing = usual_timing(lab.cluster());
     let nodes = lab.cluster().node_ids();
     let customised = nodes.filter(|node| lab.cluster().timing_of(*node) != timing);

@@ -16,7 +16,7 @@ pub fn change_members(lab: &mut Lab, change: Change) {
 }
 
 /// Asks the leader to make a node a voter or a learner, or to remove it.
-pub fn change_member(lab: &mut Lab, node: NodeId, to: Membership) {
+pub(crate) fn change_member(lab: &mut Lab, node: NodeId, to: Membership) {
     change_members(lab, Change::one(step(node, to)));
 }
 

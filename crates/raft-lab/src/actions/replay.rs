@@ -12,7 +12,7 @@ use raft_sim::{Action, Recording, Replay, Run, Settings};
 const EVENTS_MAX: u64 = 1_000_000;
 
 /// Replays the run with one rule toggled, and pauses at the current instant.
-pub fn what_if(lab: &mut Lab, rule: Rule) {
+pub(crate) fn what_if(lab: &mut Lab, rule: Rule) {
     toggle(lab, rule);
     lab.play(false);
 }

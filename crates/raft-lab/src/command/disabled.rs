@@ -33,7 +33,7 @@ impl Facts {
     }
 
     /// The same for a change of members. Without a majority, it does not help to wait.
-    pub fn member_change_refusal(&self) -> Option<String> {
+    pub(crate) fn member_change_refusal(&self) -> Option<String> {
         let why = self.change_refusal()?;
         Some(match self.member.lacks_majority {
             true => CHANGE_NEEDS_MAJORITY.into(),

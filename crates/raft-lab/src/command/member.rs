@@ -64,7 +64,7 @@ impl MemberFacts {
         }
     }
 
-    pub const fn can_change(&self) -> bool {
+    pub(crate) const fn can_change(&self) -> bool {
         self.has_leader && !self.joint && !self.pending && !self.hands_over
     }
 

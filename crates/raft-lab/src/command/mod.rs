@@ -277,7 +277,7 @@ impl Command {
     }
 
     /// Returns `true` if the command starts or opens another run. Its help says so.
-    pub fn replaces_run(self) -> bool {
+    pub(crate) fn replaces_run(self) -> bool {
         self.entry().replaces_run
     }
 

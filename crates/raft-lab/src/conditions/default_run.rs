@@ -15,7 +15,7 @@ pub(crate) fn start() -> Run {
 }
 
 /// Returns `true` if a cluster has begun as the opening's, and still has its nodes and rules.
-pub fn is_of(cluster: &Cluster) -> bool {
+pub(crate) fn is_of(cluster: &Cluster) -> bool {
     (cluster.seed(), cluster.settings(), cluster.nodes()) == (SEED, &settings(), settings().nodes)
         && !cluster.is_real()
         && cluster.is_figure_2_only()

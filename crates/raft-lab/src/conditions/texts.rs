@@ -19,7 +19,7 @@ pub const fn preset(preset: Preset) -> Text {
 }
 
 /// `timeouts` contains the old and the new range of election timeouts, if the preset changes it.
-pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> String {
+pub(crate) fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> String {
     let name = preset(chosen);
     let Some(timeouts) = timeouts else {
         return say!(
@@ -34,14 +34,14 @@ pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> Stri
     )
 }
 
-pub fn timers_spread() -> String {
+pub(crate) fn timers_spread() -> String {
     say!(
         "Each node gets a different election timeout, so that one starts an election alone.",
         "Jeder Knoten bekommt ein anderes Wahl-Timeout, damit einer allein eine Wahl startet."
     )
 }
 
-pub fn timers_aligned(leader: Option<NodeId>) -> String {
+pub(crate) fn timers_aligned(leader: Option<NodeId>) -> String {
     match leader {
         None => say!(
             "All nodes have the same election timeout, and it has just run out for all of them.",
@@ -54,7 +54,7 @@ pub fn timers_aligned(leader: Option<NodeId>) -> String {
     }
 }
 
-pub fn timers_restored() -> String {
+pub(crate) fn timers_restored() -> String {
     say!(
         "All nodes get random election timeouts again.",
         "Alle Knoten bekommen wieder zufällige Wahl-Timeouts."
@@ -83,7 +83,11 @@ pub(crate) const VARIANT_IS_FIXED: Text = Text::new(
 pub(crate) const HAS_VARIANT: Text = Text::new("This run has that already.", "So läuft dieser Lauf schon.");
 
 /// `new_variant` is set if it has changed. `switched` lists the changed rules; `true` means that the rule was switched on.
-pub fn played_again(new_variant: Option<Variant>, switched: &[(Rule, bool)], left_out: usize) -> String {
+pub(crate) fn played_again(
+    new_variant: Option<Variant>,
+    switched: &[(Rule, bool)],
+    left_out: usize,
+) -> String {
     let mut text = say!(
         "Replayed with the same seed and actions",
         "Noch einmal gespielt, mit demselben Seed und denselben Aktionen"
@@ -109,7 +113,7 @@ pub fn played_again(new_variant: Option<Variant>, switched: &[(Rule, bool)], lef
     text
 }
 
-pub const TOO_LONG_TO_REPEAT: Text = Text::new(
+pub(crate) const TOO_LONG_TO_REPEAT: Text = Text::new(
     "This run is too long to be replayed.",
     "Dieser Lauf ist zu lang, um noch einmal gespielt zu werden.",
 );
@@ -138,7 +142,7 @@ pub(crate) fn cluster_settings(cluster: &Cluster) -> [String; 3] {
     ]
 }
 
-pub fn switch_rule(rule: Rule, on: bool) -> String {
+pub(crate) fn switch_rule(rule: Rule, on: bool) -> String {
     let rule = rule_name(rule);
     match on {
         true => say!("Switch on {rule}", "{rule} einschalten"),

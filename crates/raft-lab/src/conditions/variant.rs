@@ -68,6 +68,6 @@ impl Variant {
 }
 
 /// Leaves out the choice of figure 2. A recording stores it as an action, but nobody has done it in the run.
-pub fn without_choice(actions: &[Stamped]) -> impl Iterator<Item = &Stamped> {
+pub(crate) fn without_choice(actions: &[Stamped]) -> impl Iterator<Item = &Stamped> {
     actions.iter().filter(|done| done.action != Action::Figure2Only)
 }

@@ -132,13 +132,13 @@ impl History {
         (expects_figure_2 || self.cluster().is_figure_2_only()).then(|| Variant::of(self.cluster()))
     }
 
-    pub fn has_stalled_disk(&self) -> bool {
+    pub(crate) fn has_stalled_disk(&self) -> bool {
         let mut nodes = self.cluster().node_ids();
         nodes.any(|node| self.cluster().is_stalled(node))
     }
 
     /// Returns `true` if any node's timeouts differ from the settings of the run.
-    pub fn has_custom_timeouts(&self) -> bool {
+    pub(crate) fn has_custom_timeouts(&self) -> bool {
         let usual = conditions::usual_timing(self.cluster());
         let mut nodes = self.cluster().node_ids();
         nodes.any(|node| self.cluster().timing_of(node) != usual)
@@ -146,7 +146,7 @@ impl History {
 
     /// Advances a new run to 90 % of the shortest election timeout, because nothing happens before the first
     /// election timer expires.
-    pub fn skip_initial_wait(&mut self) {
+    pub(crate) fn skip_initial_wait(&mut self) {
         if self.run.end() == Instant::ZERO && !self.has_acted() {
             let shortest = self.cluster().settings().timing().election_timeout_min;
             self.run.advance_to(Instant(shortest.0 / 10 * 9));
@@ -160,7 +160,7 @@ impl History {
     }
 
     /// Like [`Self::has_run_of`], but further actions may follow.
-    pub fn begins_with(&self, recording: &Recording) -> bool {
+    pub(crate) fn begins_with(&self, recording: &Recording) -> bool {
         let cluster = self.cluster();
         !cluster.is_real()
             && (cluster.settings(), cluster.seed()) == (&recording.settings, recording.seed)
@@ -170,7 +170,7 @@ impl History {
 
     /// Returns `true` if the lab is not in its initial state: it has a different seed, different settings, an
     /// action or a second branch.
-    pub fn is_worth_keeping(&self) -> bool {
+    pub(crate) fn is_worth_keeping(&self) -> bool {
         let cluster = self.cluster();
         let is = |seed, settings| cluster.seed() == seed && *cluster.settings() == settings;
         let usual = is(raft_sim::OPENING_SEED, raft_sim::Settings::plain().for_traffic())
@@ -180,7 +180,7 @@ impl History {
         !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen
     }
 
-    pub fn has_acted(&self) -> bool {
+    pub(crate) fn has_acted(&self) -> bool {
         without_choice(self.run.actions()).next().is_some()
     }
 

@@ -47,7 +47,7 @@ impl Difference {
     }
 
     /// Returns the earlier record, with the index of its run.
-    pub fn first_side(&self) -> Option<(usize, &Record)> {
+    pub(crate) fn first_side(&self) -> Option<(usize, &Record)> {
         let sides = self.sides.iter().enumerate();
         sides
             .filter_map(|(side, record)| Some((side, record.as_ref()?)))

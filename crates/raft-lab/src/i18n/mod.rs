@@ -8,25 +8,25 @@ pub use crate::i18n::simulator::*;
 use crate::say;
 use raft_sim::{Action, Letter, LossReason};
 
-pub const KEY_SPACE: Text = Text::new("Space", "Leertaste");
-pub const KEY_HOME: Text = Text::new("Home", "Pos1");
-pub const KEY_END: Text = Text::new("End", "Ende");
-pub const KEY_PAGE_UP: Text = Text::new("Page Up", "Bild auf");
-pub const KEY_PAGE_DOWN: Text = Text::new("Page Down", "Bild ab");
-pub const CAPTION_START: Text = Text::new(
+pub(crate) const KEY_SPACE: Text = Text::new("Space", "Leertaste");
+pub(crate) const KEY_HOME: Text = Text::new("Home", "Pos1");
+pub(crate) const KEY_END: Text = Text::new("End", "Ende");
+pub(crate) const KEY_PAGE_UP: Text = Text::new("Page Up", "Bild auf");
+pub(crate) const KEY_PAGE_DOWN: Text = Text::new("Page Down", "Bild ab");
+pub(crate) const CAPTION_START: Text = Text::new(
     "All nodes are followers, and there is no leader yet.",
     "Alle Knoten sind Follower, einen Leader gibt es noch nicht.",
 );
-pub const CAPTION_START_WHY: Text = Text::new(
+pub(crate) const CAPTION_START_WHY: Text = Text::new(
     "The first node whose election timer runs out starts an election",
     "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl",
 );
 
-pub fn still_leader(leader: impl std::fmt::Display) -> String {
+pub(crate) fn still_leader(leader: impl std::fmt::Display) -> String {
     say!("{leader} is still the leader.", "{leader} ist weiterhin Leader.")
 }
 
-pub const STILL_LEADER_WHY: Text = Text::new(
+pub(crate) const STILL_LEADER_WHY: Text = Text::new(
     "Its heartbeats keep resetting the election timers of the others",
     "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück",
 );
@@ -35,7 +35,7 @@ pub(crate) const FAILING_BEGINS: Text = Text::new(
     "Die Seite verursacht jetzt Ausfälle und behebt sie.",
 );
 
-pub const NO_MAJORITY_WHY: Text = Text::new(
+pub(crate) const NO_MAJORITY_WHY: Text = Text::new(
     "Without a majority, no leader can be elected and nothing can be committed.",
     "Ohne Mehrheit kann kein Leader gewählt und nichts committet werden.",
 );
@@ -51,7 +51,7 @@ pub fn voters(count: u32, all: bool) -> String {
     }
 }
 
-pub fn no_majority(running: u32, voters: u32, group: &str, needed: u32) -> String {
+pub(crate) fn no_majority(running: u32, voters: u32, group: &str, needed: u32) -> String {
     let one = running == 1 || voters == 1;
     let run = Text::new(
         if one { "is running" } else { "are running" },
@@ -63,19 +63,19 @@ pub fn no_majority(running: u32, voters: u32, group: &str, needed: u32) -> Strin
     )
 }
 
-pub const PARTITION_NEEDS_TWO_SIDES: Text = Text::new(
+pub(crate) const PARTITION_NEEDS_TWO_SIDES: Text = Text::new(
     "A partition needs nodes on both sides.",
     "Eine Trennung braucht Knoten auf beiden Seiten.",
 );
-pub const NO_OP: Text = Text::new("start", "Start");
+pub(crate) const NO_OP: Text = Text::new("start", "Start");
 pub const APPLIED: Text = Text::new("applied", "angewendet");
 pub const COMMITTED: Text = Text::new("committed", "committet");
-pub const GIVEN: Text = Text::new(
+pub(crate) const GIVEN: Text = Text::new(
     "on disk, not known to be committed",
     "auf der Platte, kein Commit bekannt",
 );
-pub const STORED: Text = Text::new("on disk, not committed", "auf der Platte, nicht committet");
-pub const UNFLUSHED: Text = Text::new(
+pub(crate) const STORED: Text = Text::new("on disk, not committed", "auf der Platte, nicht committet");
+pub(crate) const UNFLUSHED: Text = Text::new(
     "not on disk yet, not committed",
     "noch nicht auf der Platte, nicht committet",
 );
@@ -87,7 +87,7 @@ pub fn committed_unknown_to_node(node: Letter, commit: u64) -> String {
     )
 }
 
-pub fn committed_while_stopped(node: Letter) -> String {
+pub(crate) fn committed_while_stopped(node: Letter) -> String {
     say!(
         "committed, but {node} is stopped: it learns this from the leader after a restart",
         "committet, aber {node} ist gestoppt: Nach einem Neustart erfährt {node} es vom Leader"
@@ -97,7 +97,7 @@ pub fn committed_while_stopped(node: Letter) -> String {
 pub const STOPPED: Text = Text::new("stopped", "gestoppt");
 pub const PAUSED: Text = Text::new("paused", "angehalten");
 pub const FOLLOWER: Text = Text::new("follower", "Follower");
-pub const PRE_CANDIDATE: Text = Text::new("pre-candidate", "Vorkandidat");
+pub(crate) const PRE_CANDIDATE: Text = Text::new("pre-candidate", "Vorkandidat");
 pub const CANDIDATE: Text = Text::new("candidate", "Kandidat");
 pub const LEADER_ROLE: Text = Text::new("leader", "Leader");
 
@@ -147,11 +147,11 @@ pub const fn loss(why: LossReason) -> Text {
     }
 }
 
-pub const RECORDING_OPENED: Text = Text::new(
+pub(crate) const RECORDING_OPENED: Text = Text::new(
     "The recording is open and paused. You can find your previous run under Branches.",
     "Die Aufzeichnung ist offen und angehalten. Deinen vorigen Lauf findest du unter \u{201e}Zweige\u{201c}.",
 );
-pub const OPENED_OF_ANOTHER_CORE: Text = Text::new(
+pub(crate) const OPENED_OF_ANOTHER_CORE: Text = Text::new(
     "This run was recorded with another version of Raftarium, so it may play differently here.",
     "Dieser Lauf wurde mit einer anderen Version von Raftarium aufgezeichnet und kann hier anders verlaufen.",
 );

@@ -11,7 +11,7 @@ pub fn describe(record: &Record) -> Description {
     story::describe_in(record, language())
 }
 
-pub fn describe_violation(violation: &Violation) -> String {
+pub(crate) fn describe_violation(violation: &Violation) -> String {
     story::broken_in(violation, language())
 }
 

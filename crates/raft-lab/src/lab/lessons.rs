@@ -69,7 +69,7 @@ impl Lab {
     }
 
     /// Opens the place *Logs*. If `place` names no valid table, the board shows `last`.
-    pub fn begin_logs(&mut self, place: &LogsPlace, last: Table) {
+    pub(crate) fn begin_logs(&mut self, place: &LogsPlace, last: Table) {
         self.change(|parts, modes| {
             modes.open(Some(OpenLesson::Logs(Box::new(Logs::begin(parts, place, last)))));
         });
@@ -134,14 +134,14 @@ impl Lab {
     }
 
     /// Like [`Self::open_in_lab`], but shows the step of the decision that the sentence is about, if there is one.
-    pub fn open_step_in_lab(&mut self) {
+    pub(crate) fn open_step_in_lab(&mut self) {
         if self.change(|parts, modes| hand_over::open_at_decision(parts, modes)) {
             self.show_step();
         }
     }
 
     /// Closes the lesson, and returns to the user's own run in its previous state.
-    pub fn go_home(&mut self) {
+    pub(crate) fn go_home(&mut self) {
         if !self.is_in_lesson() {
             return;
         }

@@ -154,7 +154,7 @@ impl Lab {
         });
     }
 
-    pub fn undo_delete(&mut self) {
+    pub(crate) fn undo_delete(&mut self) {
         if let Some(id) = self.change(|parts, _| parts.history.branches_mut().undo_delete()) {
             self.notify(texts::branch_restored(&self.branches().name(id)));
         }
@@ -166,7 +166,7 @@ impl Lab {
     }
 
     /// Compares with the branch that was shown before, or ends the comparison.
-    pub fn toggle_compare(&mut self) {
+    pub(crate) fn toggle_compare(&mut self) {
         if !self.stop_comparing()
             && let Some(previous) = self.branches().previous()
         {

@@ -86,7 +86,7 @@ impl Lab {
     }
 
     /// Jumps to the next or the previous event of a kind in `SLIDE_JUMP_TARGETS`, and pauses.
-    pub fn go_to_stop(&mut self, direction: Direction) {
+    pub(crate) fn go_to_stop(&mut self, direction: Direction) {
         match self.pause_and_travel(|run| run.jump_to_any(&SLIDE_JUMP_TARGETS, direction)) {
             true => self.dismiss(),
             false => self.notify(texts::no_stop(direction)),
@@ -99,7 +99,7 @@ impl Lab {
     }
 
     /// Jumps to the end of the run and continues it. For a real cluster, returns to the present.
-    pub fn go_live(&mut self) {
+    pub(crate) fn go_live(&mut self) {
         if self.modes.real.is_live() {
             return self.change(|parts, modes| modes.real.return_to_present(parts));
         }
@@ -108,7 +108,7 @@ impl Lab {
     }
 
     /// Jumps to the first difference of the compared runs, and pauses.
-    pub fn seek_first_difference(&mut self) {
+    pub(crate) fn seek_first_difference(&mut self) {
         let found = self
             .history()
             .compared()

@@ -32,7 +32,7 @@ impl Allowed {
     }
 
     /// Allows only what the page can do to real nodes.
-    pub fn on_real_nodes() -> Self {
+    pub(crate) fn on_real_nodes() -> Self {
         Self {
             by: Restriction::RealNodes,
             ..Self::only(&[Kind::Cut, Kind::Stop, Kind::Pause, Kind::Submit])
@@ -42,7 +42,7 @@ impl Allowed {
     /// Allows everything except changes to the settings of links, disks, clocks and timeouts. Used for the
     /// replay of a real cluster: an action starts a simulation there, and the real cluster's settings are
     /// unknown.
-    pub const fn in_replay() -> Self {
+    pub(crate) const fn in_replay() -> Self {
         Self {
             kinds: Some(!bit(Kind::Settings)),
             by: Restriction::Replay,

@@ -57,7 +57,7 @@ pub(crate) fn named(name: &str) -> Option<(usize, Challenge)> {
 
 /// Finds the challenge with the settings and the seed of a recording: `own`, or a built-in one. Returns it with the
 /// verdict.
-pub fn judge_recording(recording: &Recording, own: Option<Challenge>) -> Option<(Challenge, Verdict)> {
+pub(crate) fn judge_recording(recording: &Recording, own: Option<Challenge>) -> Option<(Challenge, Verdict)> {
     let all = own.into_iter().chain((0..CHALLENGES.len()).filter_map(built_in));
     all.filter(|one| one.settings == recording.settings && one.seed == recording.seed)
         .find_map(|challenge| {

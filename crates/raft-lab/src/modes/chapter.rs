@@ -116,7 +116,7 @@ impl OpenChapter {
     }
 
     /// Returns `true` while the solution of an exercise plays.
-    pub fn is_showing(&self) -> bool {
+    pub(crate) fn is_showing(&self) -> bool {
         self.is_shown && self.guide.progress() == Progress::Tries
     }
 

@@ -93,7 +93,7 @@ impl Focus {
 
     /// Returns `true` if the step of the tour names no elements to focus on. The whole stage is then in
     /// focus.
-    pub const fn is_unrestricted(&self) -> bool {
+    pub(crate) const fn is_unrestricted(&self) -> bool {
         let none = self.nodes.is_empty() && self.links.is_empty() && self.messages.is_empty();
         none && !(self.timers || self.client || self.logs)
     }

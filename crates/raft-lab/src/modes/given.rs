@@ -24,7 +24,7 @@ pub struct Given {
 }
 
 /// Returns `true` if the cluster in sight is the untouched table. Its rules may differ from the paper's.
-pub fn is_at_table(history: &History) -> bool {
+pub(crate) fn is_at_table(history: &History) -> bool {
     let mut actions = past_actions(history.run()).iter().map(|done| &done.action);
     history.now() == Instant::ZERO
         && matches!(actions.next(), Some(Action::StartFromLogs { .. }))

@@ -83,7 +83,7 @@ impl Opening {
     }
 
     /// Must be called when another run has replaced that of the opening.
-    pub const fn leave_run(&mut self) {
+    pub(crate) const fn leave_run(&mut self) {
         self.is_intro = false;
     }
 
@@ -93,7 +93,7 @@ impl Opening {
     }
 
     /// Returns `true` if the lab has the run of the opening.
-    pub const fn is_intro(&self) -> bool {
+    pub(crate) const fn is_intro(&self) -> bool {
         self.is_intro
     }
 
@@ -112,7 +112,7 @@ impl Opening {
     }
 
     /// Returns `true` if the run contains only the script. Every visit starts with it, so it is not saved.
-    pub fn is_untouched_intro(&self, history: &History) -> bool {
+    pub(crate) fn is_untouched_intro(&self, history: &History) -> bool {
         self.is_intro && self.script.is_untouched(history.run()) && history.branches().all().len() == 1
     }
 

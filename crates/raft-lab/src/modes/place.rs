@@ -96,7 +96,7 @@ impl Place {
     }
 
     /// Returns `false` if the place brings its own run.
-    pub const fn shows_lab(&self) -> bool {
+    pub(crate) const fn shows_lab(&self) -> bool {
         matches!(self, Self::Opening | Self::Lab | Self::Link(_))
     }
 

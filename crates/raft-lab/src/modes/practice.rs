@@ -33,7 +33,7 @@ const AFTERMATH: Micros = Micros::from_millis(30);
 const WATCH_MICROS: u64 = 12_000_000;
 const SLOWNESS: [u64; 2] = [20, 140];
 
-pub const LISTING: Listing = Listing {
+pub(crate) const LISTING: Listing = Listing {
     address: "practice",
     title: texts::PRACTICE,
     summary: texts::SUMMARY,

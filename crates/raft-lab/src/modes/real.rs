@@ -322,7 +322,7 @@ impl Real {
     }
 
     /// Returns `true` if the run shows the present of a running cluster.
-    pub fn follows_present(&self, parts: &Parts) -> bool {
+    pub(crate) fn follows_present(&self, parts: &Parts) -> bool {
         let live = self.live.as_ref();
         live.is_some_and(|live| {
             live.follows && parts.playback.playing() && parts.history.cluster().follows_tapes()
@@ -437,7 +437,7 @@ impl Real {
     }
 
     /// Returns why the state of a node is not known, and for how long it has not been known.
-    pub fn absence(&self, parts: &Parts, node: NodeId) -> Option<(AbsenceReason, Micros)> {
+    pub(crate) fn absence(&self, parts: &Parts, node: NodeId) -> Option<(AbsenceReason, Micros)> {
         if !parts.history.cluster().follows_tapes() {
             return None;
         }

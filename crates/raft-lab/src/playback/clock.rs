@@ -47,7 +47,7 @@ const LISTED: [Speed; 5] = [
 
 impl Speed {
     /// Index of the highest speed.
-    pub const LAST_STOP: usize = SPEEDS.len() - 1;
+    pub(crate) const LAST_STOP: usize = SPEEDS.len() - 1;
 
     /// Follows the rule of pace: see [`super::pace`].
     pub const AUTO: Self = Self {

@@ -82,7 +82,7 @@ impl Playback {
         self.pace.discard_forecast();
     }
 
-    pub const fn waits_for_reader(&self) -> bool {
+    pub(crate) const fn waits_for_reader(&self) -> bool {
         self.waits_for_reader
     }
 

@@ -60,7 +60,7 @@ pub trait Script: Clone {
 
 /// Leaves the run to the visitor, and the caption to the story.
 #[derive(Clone, Copy, Debug)]
-pub struct NoScript;
+pub(crate) struct NoScript;
 
 impl Script for NoScript {
     fn act(&mut self, _: &mut Run) {}
@@ -76,7 +76,7 @@ impl Script for NoScript {
 
 /// The present caption, and how long it will stand if the visitor does nothing.
 #[derive(Debug, Default)]
-pub struct Forecast {
+pub(crate) struct Forecast {
     caption: Caption,
     until: Instant,
     /// The start of the next caption that stands long enough to be read.
@@ -187,7 +187,7 @@ impl Pace {
     }
 
     /// Returns the last instant of the present caption, if that is near.
-    pub fn end_of_caption(&mut self, run: &Run, feed: &Feed, script: &impl Script) -> Option<Instant> {
+    pub(crate) fn end_of_caption(&mut self, run: &Run, feed: &Feed, script: &impl Script) -> Option<Instant> {
         self.look_ahead(run, feed, script);
         (self.forecast.changes).then(|| Instant(self.forecast.until.0.saturating_sub(1)))
     }
@@ -201,12 +201,12 @@ impl Pace {
     }
 
     /// Must be called when another script takes over the run.
-    pub const fn discard_forecast(&mut self) {
+    pub(crate) const fn discard_forecast(&mut self) {
         self.left_at = None;
     }
 
     /// Must be called when a frame has advanced the run.
-    pub fn end_frame(&mut self, run: &Run) {
+    pub(crate) fn end_frame(&mut self, run: &Run) {
         self.left_at = Some(position(run));
     }
 

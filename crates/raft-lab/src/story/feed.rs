@@ -83,12 +83,12 @@ impl Feed {
     }
 
     /// Notes that the user performed this action. The journal does not tell it from a scripted one.
-    pub fn credit_user(&mut self, action: Option<&Record>) {
+    pub(crate) fn credit_user(&mut self, action: Option<&Record>) {
         self.by_user.extend(action.cloned());
     }
 
     /// Switches the list of all events on or off.
-    pub fn list_every_event(&mut self, all_events: bool, journal: &Journal) {
+    pub(crate) fn list_every_event(&mut self, all_events: bool, journal: &Journal) {
         if std::mem::replace(&mut self.all_events, all_events) != all_events {
             self.lines.clear();
             self.next = EventId(0);

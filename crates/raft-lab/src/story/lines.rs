@@ -245,7 +245,7 @@ impl Lines {
         self.show();
     }
 
-    pub fn newest_first(&self) -> &[Rc<Line>] {
+    pub(crate) fn newest_first(&self) -> &[Rc<Line>] {
         &self.shown
     }
 

@@ -124,7 +124,7 @@ pub fn cited_reason(why: Option<&str>, section: Option<&str>) -> String {
 }
 
 /// A section with the name of its source. Sections of the dissertation already have it.
-pub fn citation(section: &str) -> String {
+pub(crate) fn citation(section: &str) -> String {
     let reference = raft_sim::story::section(section, language());
     if section.contains("dissertation") {
         return reference;

@@ -152,7 +152,7 @@ impl Strip {
     }
 
     /// Returns `true` if the panels are moments of this run. A summary is always made of the run in sight.
-    pub fn is_of(&self, run: &Run) -> bool {
+    pub(crate) fn is_of(&self, run: &Run) -> bool {
         self.recording().is_none_or(|recording| {
             let cluster = run.cluster();
             !cluster.is_real()

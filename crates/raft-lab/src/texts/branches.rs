@@ -3,15 +3,15 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub fn what_if(number: u32) -> String {
+pub(crate) fn what_if(number: u32) -> String {
     say!("what if {number}", "Was-wäre-wenn {number}")
 }
 
-pub fn run_number(number: u32) -> String {
+pub(crate) fn run_number(number: u32) -> String {
     say!("run {number}", "Lauf {number}")
 }
 
-pub fn branch_forked(old: &str, new: &str) -> String {
+pub(crate) fn branch_forked(old: &str, new: &str) -> String {
     say!(
         "You acted at an earlier moment, so the run continues on a new branch, \u{201c}{new}\u{201d}. \u{201c}{old}\u{201d} is unchanged.",
         "Du hast früher im Lauf eingegriffen. Er geht auf einem neuen Zweig weiter: \u{201e}{new}\u{201c}. \u{201e}{old}\u{201c} bleibt unverändert."
@@ -20,7 +20,7 @@ pub fn branch_forked(old: &str, new: &str) -> String {
 
 /// Message after a new run has started. `old` is the name of the previous run, if it is still available.
 /// `conditions_kept` is true if the new run keeps the changed settings, and `None` if no settings were changed.
-pub fn run_begun(old: Option<&str>, same_seed: bool, conditions_kept: Option<bool>) -> String {
+pub(crate) fn run_begun(old: Option<&str>, same_seed: bool, conditions_kept: Option<bool>) -> String {
     let begins = match (same_seed, conditions_kept) {
         (true, None) => Text::new(
             "The run starts again with the same seed.",
@@ -59,21 +59,21 @@ pub fn switched(name: &str) -> String {
     )
 }
 
-pub fn branch_deleted(name: &str) -> String {
+pub(crate) fn branch_deleted(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was deleted.",
         "\u{201e}{name}\u{201c} wurde gelöscht."
     )
 }
 
-pub fn branch_restored(name: &str) -> String {
+pub(crate) fn branch_restored(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was restored.",
         "\u{201e}{name}\u{201c} ist wieder da."
     )
 }
 
-pub fn branch_evicted(name: &str) -> String {
+pub(crate) fn branch_evicted(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was deleted to make room. Branches that you have not named are deleted first.",
         "\u{201e}{name}\u{201c} wurde gelöscht, um Platz zu schaffen. Zweige, die du nicht selbst benannt hast, werden zuerst gelöscht."

@@ -2,4 +2,4 @@
 
 use crate::i18n::Text;
 
-pub const CORRECT_RAFT: Text = Text::new("correct Raft", "korrektes Raft");
+pub(crate) const CORRECT_RAFT: Text = Text::new("correct Raft", "korrektes Raft");

@@ -3,19 +3,19 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub const TRANSFER_IN_PROGRESS: Text = Text::new(
+pub(crate) const TRANSFER_IN_PROGRESS: Text = Text::new(
     "Leadership is being transferred. Wait until that is done.",
     "Die Führung wird gerade übergeben. Warte, bis das fertig ist.",
 );
-pub const CHANGE_PENDING: Text = Text::new(
+pub(crate) const CHANGE_PENDING: Text = Text::new(
     "The last membership change is not committed yet.",
     "Die letzte Änderung der Mitglieder ist noch nicht committet.",
 );
-pub const JOINT_IN_PROGRESS: Text = Text::new(
+pub(crate) const JOINT_IN_PROGRESS: Text = Text::new(
     "Old and new voters decide together. End the joint configuration first.",
     "Alte und neue Stimmberechtigte entscheiden gemeinsam. Beende zuerst die gemeinsame Konfiguration.",
 );
-pub const SELECT_A_NODE: Text = Text::new("Select a node first.", "Wähle erst einen Knoten.");
+pub(crate) const SELECT_A_NODE: Text = Text::new("Select a node first.", "Wähle erst einen Knoten.");
 pub const IS_STOPPED: Text = Text::new(
     "This node is stopped. Restart it first.",
     "Dieser Knoten ist gestoppt. Starte ihn erst neu.",
@@ -24,45 +24,46 @@ pub const IS_PAUSED: Text = Text::new(
     "This node is paused. Resume it first.",
     "Dieser Knoten ist angehalten. Lass ihn erst weiterlaufen.",
 );
-pub const IS_ONLY_PAUSED: Text = Text::new(
+pub(crate) const IS_ONLY_PAUSED: Text = Text::new(
     "This node is paused, not stopped. Resume it instead.",
     "Dieser Knoten ist angehalten, nicht gestoppt. Lass ihn stattdessen weiterlaufen.",
 );
-pub const RUNS_ALREADY: Text = Text::new("This node is already running.", "Dieser Knoten läuft schon.");
-pub const ONLY_VOTERS_CAMPAIGN: Text = Text::new(
+pub(crate) const RUNS_ALREADY: Text =
+    Text::new("This node is already running.", "Dieser Knoten läuft schon.");
+pub(crate) const ONLY_VOTERS_CAMPAIGN: Text = Text::new(
     "Only a node with a vote can start an election.",
     "Nur ein Knoten mit Stimme kann eine Wahl starten.",
 );
-pub const LEASES_FORBID_ELECTION: Text = Text::new(
+pub(crate) const LEASES_FORBID_ELECTION: Text = Text::new(
     "With lease reads, a follower has promised its leader to start no election yet.",
     "Mit Lease hat ein Follower seinem Leader versprochen, noch keine Wahl zu starten.",
 );
-pub const LEADS_ALREADY: Text = Text::new(
+pub(crate) const LEADS_ALREADY: Text = Text::new(
     "This node is already the leader.",
     "Dieser Knoten ist schon Leader.",
 );
-pub const LEADER_MUST_BE_VOTER: Text = Text::new(
+pub(crate) const LEADER_MUST_BE_VOTER: Text = Text::new(
     "Only a voter can become leader.",
     "Nur ein Stimmberechtigter kann Leader werden.",
 );
-pub const SNAPSHOT_HAS_ALL: Text = Text::new(
+pub(crate) const SNAPSHOT_HAS_ALL: Text = Text::new(
     "This node has nothing new to save in a snapshot.",
     "Dieser Knoten hat nichts Neues für einen Snapshot.",
 );
-pub const NOTHING_TO_COMPACT: Text = Text::new(
+pub(crate) const NOTHING_TO_COMPACT: Text = Text::new(
     "There is nothing to compact until the next snapshot.",
     "Bis zum nächsten Snapshot gibt es nichts zu kürzen.",
 );
-pub const KNOWS_NO_LEADER: Text = Text::new(
+pub(crate) const KNOWS_NO_LEADER: Text = Text::new(
     "This node does not follow a leader.",
     "Dieser Knoten folgt keinem Leader.",
 );
-pub const NO_LINK_CUT: Text = Text::new("No link is cut.", "Keine Verbindung ist getrennt.");
-pub const NOTHING_TO_REPAIR: Text = Text::new(
+pub(crate) const NO_LINK_CUT: Text = Text::new("No link is cut.", "Keine Verbindung ist getrennt.");
+pub(crate) const NOTHING_TO_REPAIR: Text = Text::new(
     "No member is down, and no link is cut.",
     "Kein Mitglied ist ausgefallen, und keine Verbindung ist getrennt.",
 );
-pub const SELECT_A_MESSAGE: Text = Text::new(
+pub(crate) const SELECT_A_MESSAGE: Text = Text::new(
     "Select a message in flight first.",
     "Wähle erst eine Nachricht, die unterwegs ist.",
 );
@@ -75,10 +76,10 @@ pub fn commit_behind(commit: u64) -> String {
     )
 }
 
-pub const SESSION_SHORT: Text = Text::new("session", "Sitzung");
+pub(crate) const SESSION_SHORT: Text = Text::new("session", "Sitzung");
 
 /// The cell of a configuration that adds `count` learners.
-pub fn adds_learners(who: &str, count: usize) -> String {
+pub(crate) fn adds_learners(who: &str, count: usize) -> String {
     if count == 1 {
         say!("+{who} learns", "+{who} lernt")
     } else {

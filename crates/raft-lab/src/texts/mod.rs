@@ -9,9 +9,9 @@ mod timeline;
 mod tour;
 
 pub use branches::*;
-pub use cards::*;
+pub(crate) use cards::*;
 pub use live::*;
 pub use members::*;
 pub use menu::*;
-pub use timeline::*;
+pub(crate) use timeline::*;
 pub use tour::*;

@@ -4,12 +4,12 @@ use crate::i18n::Text;
 use crate::say;
 use raft_sim::{Direction, JumpTo};
 
-pub const NO_SUCH_EVENT: Text = Text::new(
+pub(crate) const NO_SUCH_EVENT: Text = Text::new(
     "This run ends before that event.",
     "Dieser Lauf endet vor diesem Ereignis.",
 );
 
-pub const fn jump_to(to: JumpTo) -> Text {
+pub(crate) const fn jump_to(to: JumpTo) -> Text {
     match to {
         JumpTo::Election => Text::new("election", "Wahl"),
         JumpTo::Commit => Text::new("commit", "Commit"),
@@ -19,7 +19,7 @@ pub const fn jump_to(to: JumpTo) -> Text {
     }
 }
 
-pub fn no_jump_target(to: JumpTo, direction: Direction) -> String {
+pub(crate) fn no_jump_target(to: JumpTo, direction: Direction) -> String {
     let what = jump_to(to);
     let no = match to {
         JumpTo::Election | JumpTo::Action | JumpTo::Message => "keine",
@@ -35,7 +35,7 @@ pub fn no_jump_target(to: JumpTo, direction: Direction) -> String {
     }
 }
 
-pub const fn no_stop(direction: Direction) -> Text {
+pub(crate) const fn no_stop(direction: Direction) -> Text {
     match direction {
         Direction::Back => Text::new("This is the first stop.", "Das ist der erste Halt."),
         Direction::Forth => Text::new("This is the last stop so far.", "Das ist bisher der letzte Halt."),

@@ -3,31 +3,31 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub const NOT_ALLOWED: Text = Text::new(
+pub(crate) const NOT_ALLOWED: Text = Text::new(
     "That is not allowed in this challenge. Try again.",
     "Das ist in dieser Aufgabe nicht erlaubt. Versuche es noch einmal.",
 );
-pub const MUST_NOT_HAPPEN: Text = Text::new(
+pub(crate) const MUST_NOT_HAPPEN: Text = Text::new(
     "That must not happen in this challenge. Try again.",
     "Das darf in dieser Aufgabe nicht geschehen. Versuche es noch einmal.",
 );
-pub const CLIENT_ANSWERED: Text = Text::new(
+pub(crate) const CLIENT_ANSWERED: Text = Text::new(
     "Lost: the client has its answer, and will not ask again.",
     "Verloren: Der Client hat seine Antwort und fragt nicht noch einmal.",
 );
-pub const NO_NEWS: Text = Text::new(
+pub(crate) const NO_NEWS: Text = Text::new(
     "Time has passed, and nothing decisive has happened. Your move.",
     "Zeit ist vergangen, und nichts Entscheidendes ist passiert. Du bist am Zug.",
 );
-pub const SOLUTION_IS_WATCH_ONLY: Text = Text::new(
+pub(crate) const SOLUTION_IS_WATCH_ONLY: Text = Text::new(
     "This is the solution. To make your own moves, press Try again.",
     "Das ist die Lösung. Für eigene Züge drücke Noch einmal.",
 );
-pub const STEP_IS_WATCH_ONLY: Text = Text::new(
+pub(crate) const STEP_IS_WATCH_ONLY: Text = Text::new(
     "This step is for watching. To change the cluster, open it in the lab.",
     "Dieser Schritt ist zum Zuschauen. Um den Cluster zu ändern, öffne ihn im Labor.",
 );
-pub const CHALLENGE_NOT_STARTED: Text = Text::new(
+pub(crate) const CHALLENGE_NOT_STARTED: Text = Text::new(
     "The challenge starts later. Go forward to its start first.",
     "Die Aufgabe beginnt später. Geh erst bis zu ihrem Anfang vor.",
 );

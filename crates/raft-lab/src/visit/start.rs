@@ -35,14 +35,14 @@ const QUERY_BYTES_MAX: usize = 8 * 1024;
 impl Start {
     /// Returns `true` if the address contains parameters for the run or the embedding. Language and theme do
     /// not count. `web/first-picture.js` has the same rule.
-    pub const fn has_params(&self) -> bool {
+    pub(crate) const fn has_params(&self) -> bool {
         let runs = self.requests_run || self.live.is_some();
         runs || self.speed.is_some() || self.embed.is_some() || !self.errors.is_empty()
     }
 
     /// Returns the speed if neither the address nor the visitor has chosen one. The page around a frame relies
     /// on a steady speed.
-    pub fn default_speed(&self) -> Speed {
+    pub(crate) fn default_speed(&self) -> Speed {
         if self.writing || self.embed.is_none() && self.live.is_none() {
             Speed::AUTO
         } else {

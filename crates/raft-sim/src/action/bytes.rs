@@ -16,7 +16,7 @@ const OPTIONAL_FIELD_COUNT: u32 = 19;
 
 impl Action {
     /// Largest number of groups in a partition, and of nodes in a group.
-    pub const GROUPS_MAX: usize = Settings::NODES_MAX as usize;
+    pub(crate) const GROUPS_MAX: usize = Settings::NODES_MAX as usize;
     /// Largest number of steps in one membership change.
     pub const STEPS_MAX: usize = 64;
 

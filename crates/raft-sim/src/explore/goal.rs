@@ -144,7 +144,7 @@ impl Goal {
 
     /// Returns `true` if this violation meets the goal.
     #[must_use]
-    pub fn is_met_by(&self, violation: &Violation) -> bool {
+    pub(crate) fn is_met_by(&self, violation: &Violation) -> bool {
         match self {
             Self::AnyInvariant => true,
             Self::Invariant(invariant) => violation.invariant() == *invariant,

@@ -44,7 +44,7 @@ impl Table {
     /// The longest log.
     pub const ENTRIES_MAX: usize = 40;
     /// The highest term.
-    pub const TERM_MAX: u64 = 999;
+    pub(crate) const TERM_MAX: u64 = 999;
     /// The longest label.
     pub const LABEL_CHARS_MAX: usize = 24;
     /// The longest text or address.

@@ -77,7 +77,7 @@ pub struct Branches {
 
 /// Maximum number of branches. If there are more, the unnamed branch that was shown longest ago is deleted
 /// first.
-pub const BRANCHES_MAX: usize = 32;
+pub(crate) const BRANCHES_MAX: usize = 32;
 /// Number of deleted branches that can be restored.
 const DELETED_BRANCHES_MAX: usize = 4;
 /// Maximum length of a name, in characters.

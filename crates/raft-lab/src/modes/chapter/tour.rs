@@ -27,7 +27,7 @@ pub fn load_built_in() {
 }
 
 /// Returns `true` if the chapters have been fetched.
-pub fn is_loaded() -> bool {
+pub(crate) fn is_loaded() -> bool {
     TEXTS.with(|texts| texts.get().is_some())
 }
 

@@ -13,8 +13,8 @@ use raft_sim::story::quote_clause;
 use raft_sim::{Index, NodeId, Observed, node_name};
 use std::cmp::Ordering;
 
-pub const PRACTICE: Text = Text::new("Practice", "Üben");
-pub const SUMMARY: Text = Text::new(
+pub(crate) const PRACTICE: Text = Text::new("Practice", "Üben");
+pub(crate) const SUMMARY: Text = Text::new(
     "Ten questions in which you apply the rules: vote, accept, commit.",
     "Zehn Fragen, in denen du die Regeln anwendest: abstimmen, annehmen, committen.",
 );

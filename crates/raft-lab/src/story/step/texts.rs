@@ -5,7 +5,7 @@ use crate::i18n::Text;
 use crate::say;
 use raft_sim::LogId;
 
-pub const NO_NEXT_STEP: Text = Text::new(
+pub(crate) const NO_NEXT_STEP: Text = Text::new(
     "Nothing more happens in this run for now.",
     "In diesem Lauf geschieht vorerst nichts mehr.",
 );

@@ -8,7 +8,7 @@ use crate::topology::stale_leader::texts::nobody_leads;
 use raft_sim::raft::{AppendSource, VoteRefusal};
 use raft_sim::{Event, EventId, EventKind, Index, Letter, MessageKind, Packet, PacketKind, Role, node_name};
 
-pub const TOO_LONG_AGO: Text = Text::new(
+pub(crate) const TOO_LONG_AGO: Text = Text::new(
     "This happened too long ago to explain it from here. Go back in time and ask again.",
     "Das ist zu lange her, um es von hier aus zu erklären. Geh in der Zeit zurück und frag dort noch einmal.",
 );
@@ -16,7 +16,7 @@ pub const FROM_THE_START: Text = Text::new(
     "It has not changed since the start of the run.",
     "Das ist seit dem Anfang des Laufs unverändert.",
 );
-pub const NOBODY_CAMPAIGNS: Text = Text::new(
+pub(crate) const NOBODY_CAMPAIGNS: Text = Text::new(
     "No election is running. The next node whose election timer runs out starts one.",
     "Es läuft keine Wahl. Der nächste Knoten, dessen Wahl-Timer abläuft, startet eine.",
 );
@@ -32,7 +32,7 @@ pub(super) fn by_the_paper(rule: &str) -> String {
     )
 }
 
-pub fn no_leader_commits(followed: Option<StaleLeader>) -> String {
+pub(crate) fn no_leader_commits(followed: Option<StaleLeader>) -> String {
     let nobody = nobody_leads(followed);
     say!(
         "{nobody} Only a leader can commit it.",
@@ -56,14 +56,14 @@ pub fn held_by(leader: Letter, holders: &str, count: usize, needed: Option<usize
 }
 
 /// Only an entry of the leader's own term is committed by counting replicas (§5.4.2).
-pub fn of_older_term(term: u64, leads: u64) -> String {
+pub(crate) fn of_older_term(term: u64, leads: u64) -> String {
     say!(
         "It is from term {term}, but the leader is in term {leads}. It will be committed together with the first entry of term {leads}.",
         "Er ist aus Term {term}, der Leader aber in Term {leads}. Er wird zusammen mit dem ersten Eintrag aus Term {leads} committet."
     )
 }
 
-pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: Option<usize>) -> String {
+pub(crate) fn votes_so_far(node: Letter, yes: usize, no: usize, needed: Option<usize>) -> String {
     let needed = needed.map_or_else(String::new, |needed| {
         say!(", {needed} needed", ", nötig sind {needed}")
     });
@@ -74,7 +74,7 @@ pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: Option<usize>) 
 }
 
 /// Describes a follower's request for the leader's commit index, or the reply. `None` for other messages.
-pub fn read_exchange(packet: &Packet) -> Option<String> {
+pub(crate) fn read_exchange(packet: &Packet) -> Option<String> {
     let from = node_name(packet.name.from.node()?);
     let to = node_name(packet.name.to.node()?);
     Some(match packet.kind {
@@ -118,7 +118,7 @@ pub fn asked(question: Question) -> String {
     }
 }
 
-pub const NO_OP_ON_DEMAND: Text = Text::new(
+pub(crate) const NO_OP_ON_DEMAND: Text = Text::new(
     "A read or a change of members needs a committed entry of the leader's term. A leader that has none appends an empty one.",
     "Eine Leseanfrage oder ein Mitgliederwechsel braucht einen committeten Eintrag aus dem Term des Leaders. Hat er keinen, hängt er einen leeren an.",
 );

@@ -62,7 +62,7 @@ pub enum FaultRunOutcome {
 
 impl FaultRun {
     /// Minimum number of events for a meaningful result.
-    pub const EVENTS_MIN: u64 = 500;
+    pub(crate) const EVENTS_MIN: u64 = 500;
 
     /// Returns the outcome. It is void if no leader was elected, no entry was committed, or there were too
     /// few events.
