@@ -13,7 +13,7 @@ use raft_sim::{NodeId, Observed};
 const TYPED: [&str; 6] = ["set y #", "set x #", "add z #", "cas x 5 #", "delete z", "get x"];
 
 /// These are possible only after another command, so a visitor who can use one often does.
-const FOLLOW_UPS: [Command; 10] = [
+const FOLLOW_UPS: [Command; 11] = [
     Command::Restart,
     Command::ResumeNode,
     Command::Unsuspend,
@@ -23,6 +23,7 @@ const FOLLOW_UPS: [Command; 10] = [
     Command::Compact,
     Command::HealAll,
     Command::RepairAll,
+    Command::RepairDisk,
     Command::DefaultTimers,
 ];
 
@@ -88,10 +89,8 @@ impl Visit {
             Command::Write => {
                 let value = (10 + self.draws).to_string();
                 let typed = self.pick(&TYPED).unwrap().replace('#', &value);
-                let node = self
-                    .pick(&[Recipient::Leader.node(self.lab.cluster()), node])
-                    .unwrap();
-                client::submit(&mut self.lab, &typed, Recipient::Node(node));
+                let recipient = self.pick(&[Recipient::Leader, Recipient::Node(node)]).unwrap();
+                client::submit(&mut self.lab, &typed, recipient);
             }
             Command::ChangeMembers => {
                 let kinds = [Membership::Voter, Membership::Learner, Membership::Outside];
