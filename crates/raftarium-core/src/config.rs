@@ -115,11 +115,9 @@ pub struct Config {
     /// Default: all.
     pub rules: Rules,
     /// Which Raft the node runs. It cannot be changed while the node leads. Default: with extensions.
-    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "is_default"))]
     pub variant: Variant,
     /// An `append_bytes_max` of 1 also separates consecutive no-ops, although they have no bytes. A simulator needs this
     /// to stop a leader between two of them, as in figure 8 (c). Default: off.
-    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "is_default"))]
     pub separate_no_ops: bool,
 }
 
@@ -256,12 +254,6 @@ impl Config {
 #[cfg(feature = "serde")]
 const fn unnamed() -> Config {
     Config::new(NodeId::ZERO, 0)
-}
-
-/// A page refuses the tape of a node that has a setting which it does not know.
-#[cfg(feature = "serde")]
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 #[cfg(test)]

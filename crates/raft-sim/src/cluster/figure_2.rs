@@ -41,8 +41,7 @@ impl Cluster {
                     variant: self.variant(),
                     ..core.config().clone()
                 };
-                self.pass_input(node, Input::Reconfigure(Box::new(config)), event);
-                self.drain(node, event);
+                self.input(node, Input::Reconfigure(Box::new(config)), event);
             }
         }
     }
