@@ -14,7 +14,7 @@ async function at(lab: Lab, hash: string): Promise<void> {
   await expect(lab.nodes().first()).toBeVisible();
 }
 
-test("header, menu and address open the gallery, and a card opens its run", long, async ({ lab, page }) => {
+test("header, menu and address open Break Raft, and a card opens its run", long, async ({ lab, page }) => {
   await at(lab, "gallery");
   await expect(list(lab).locator("[data-card]").first()).toBeVisible();
   const names = await list(lab).locator("[data-card]").evaluateAll((cards) => cards.map((card) => card.getAttribute("data-card")));
@@ -50,7 +50,7 @@ test("each card asks a question, and its picture does not answer it", long, asyn
   await expect(page.locator('[data-card="half-is-enough"] .sketch-crown')).toHaveCount(1);
 });
 
-test("the gallery fills the window below the header, takes the focus and returns it", long, async ({ lab, page }) => {
+test("Break Raft fills the window below the header, takes the focus and returns it", long, async ({ lab, page }) => {
   await lab.open();
   const button = page.locator('[data-place="gallery"]');
   await button.press("Enter");
@@ -72,7 +72,7 @@ test("the gallery fills the window below the header, takes the focus and returns
   await expect.poll(() => page.url()).not.toContain("#");
 });
 
-test("Back goes from a card's run to the gallery, and from there to the unchanged lab", long, async ({ lab, page }) => {
+test("Back goes from a card's run to Break Raft, and from there to the unchanged lab", long, async ({ lab, page }) => {
   await page.goto("about:blank");
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
@@ -212,12 +212,12 @@ test("cards that were modified in transit are refused, and can be loaded again",
   await at(lab, "gallery");
   await expect(list(lab).getByRole("alert")).toBeVisible();
   await page.unroute(cards);
-  await lab.command("gallery-again").click();
+  await lab.command("cards-again").click();
   await expect(list(lab).locator("[data-card]").first()).toBeVisible();
 });
 
 for (const [size, viewport] of Object.entries(SIZES)) {
-  test(`axe finds no problems in the gallery, and nothing is too wide: ${size}`, long, async ({ lab, page }) => {
+  test(`axe finds no problems in Break Raft, and nothing is too wide: ${size}`, long, async ({ lab, page }) => {
     test.setTimeout(180_000);
     await page.setViewportSize(viewport);
     const look = async (state: string) => {

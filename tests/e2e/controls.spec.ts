@@ -1068,16 +1068,16 @@ const AREAS: Record<string, Checks> = {
   },
 
   gallery: {
-    "gallery gallery-again card card-compare": async ({ user, page }) => {
+    "gallery cards-again card card-compare": async ({ user, page }) => {
       // The page loads the cards at its start.
       const cards = /cards-[0-9a-f]+\.txt/;
       await page.route(cards, (route) => route.fulfill({ status: 200, body: "" }));
       await page.reload();
       await shows(page, node("A", LEADS));
       await user.press("gallery");
-      await shows(page, '[data-command="gallery-again"]');
+      await shows(page, '[data-command="cards-again"]');
       await page.unroute(cards);
-      await user.press("gallery-again");
+      await user.press("cards-again");
       await user.press("card");
       await user.press("course-chapters");
       await user.press("card");

@@ -11,9 +11,9 @@ const SOURCES = ["web/src", "crates/raft-lab/src", "web/cards.txt", "crates/raft
 async function characters(): Promise<string[]> {
   const found = new Set<string>();
   for (const source of SOURCES)
-    for (const name of await readdir(new URL(source, ROOT), { recursive: true })) {
+    for (const name of source.endsWith(".txt") ? [source] : (await readdir(new URL(source, ROOT), { recursive: true })).map((name) => `${source}/${name}`)) {
       if (!/\.(rs|txt)$/.test(name) || /tests/.test(name)) continue;
-      const text = await readFile(new URL(`${source}/${name}`, ROOT), "utf8");
+      const text = await readFile(new URL(name, ROOT), "utf8");
       const escaped = text.replace(/\\u\{(\w+)\}/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)));
       for (const character of escaped) if (/[^\0-\u00a0\u2000-\u200f\ufeff]/u.test(character)) found.add(character);
     }

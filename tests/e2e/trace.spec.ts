@@ -92,6 +92,6 @@ test("if the cards cannot be loaded, a trace says so, and offers to try again", 
   await dropTrace(lab, TRACE);
   await expect(dialog(lab).getByRole("alert")).toBeVisible();
   await page.unroute(cards);
-  await lab.command("gallery-again").click();
+  await lab.command("cards-again").click();
   await expect(dialog(lab).locator("[data-card]")).toBeVisible();
 });

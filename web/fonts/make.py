@@ -36,7 +36,7 @@ def characters():
     """ASCII and Latin-1, which people type, signs that texts often need, and whatever else the sources contain."""
     used = set(range(0x20, 0x7F)) | set(range(0xA0, 0x100)) | set(map(ord, SIGNS))
     for source in SOURCES:
-        for file in (ROOT / source).rglob("*"):
+        for file in [ROOT / source, *(ROOT / source).rglob("*")]:
             if file.suffix in (".rs", ".txt"):
                 text = file.read_text()
                 used |= set(map(ord, text)) | {int(code, 16) for code in re.findall(r"\\u\{(\w+)\}", text)}

@@ -90,7 +90,7 @@ pub(crate) struct Forecast {
 }
 
 impl Forecast {
-    pub fn of<S: Script>(run: &Run, feed: &Feed, script: &S) -> Self {
+    pub(crate) fn of<S: Script>(run: &Run, feed: &Feed, script: &S) -> Self {
         let (mut run, mut feed, mut script) = (run.clone(), feed.fork(), script.clone());
         let mut caption_of = |run: &Run, script: &S| {
             feed.follow(run.cluster());

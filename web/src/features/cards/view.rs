@@ -76,7 +76,7 @@ pub(super) fn without_cards(cards: &Cards, onpress: &Callback<CardsAction>) -> H
         if matches!(cards, Cards::Failed) {
             <div role="alert">
                 <p>{ words::NOT_LOADED.now() }</p>
-                <button type="button" class="button" data-command="gallery-again"
+                <button type="button" class="button" data-command="cards-again"
                         onclick={onpress.reform(|_: MouseEvent| CardsAction::Fetch)}>{ words::TRY_AGAIN.now() }</button>
             </div>
         } else {
