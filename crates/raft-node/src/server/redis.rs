@@ -201,8 +201,7 @@ pub(super) struct Connection {
     owes_write_reply: bool,
     /// Since the node began to stop, the input has run dry once: see [`rejections`].
     has_rejected_all_input: bool,
-    /// How long the client has paused between commands since a failure: see [`rejections`].
-    rejection_pauses: Duration,
+    rejection_pauses: rejections::Pauses,
     presence: Arc<Presence>,
     is_closing: bool,
     /// The size of the unsent replies before the first command that is refused by closing: see [`refusals`].
@@ -245,7 +244,7 @@ impl Connection {
             has_written: false,
             owes_write_reply: false,
             has_rejected_all_input: false,
-            rejection_pauses: Duration::ZERO,
+            rejection_pauses: rejections::Pauses::default(),
             is_closing: false,
             replies_end: None,
             multi_reply: None,

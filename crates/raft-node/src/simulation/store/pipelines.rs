@@ -50,7 +50,7 @@ fn no_write_of_a_pipeline_runs_behind_one_that_the_crash_of_the_leader_has_lost(
                 // Pieces as a library sends them, or the packets of a link on which the pipeline takes three seconds.
                 let (piece_bytes, pause_ms) = match seed % 2 {
                     0 => (commands[0].len() * random.pick(&[100, 400, WRITES]), 0..=10),
-                    _ => (1_350, 35..=45),
+                    _ => (1_448, 44..=48),
                 };
                 for piece in commands.concat().as_bytes().chunks(piece_bytes) {
                     writer.write_all(piece).await.unwrap();
