@@ -205,7 +205,7 @@ test("mouse, keyboard and touch each produce the same recording @chromium", dail
   });
   const { keys, mouse, fingers } = runs;
   // Without this check, two empty recordings would pass as equal.
-  expect(keys.recording.actions.map(({ action }) => action.do)).toEqual(["submit", "drop_message", "stop", "cut_both", "mend_all", "restart"]);
+  expect(keys.recording.actions.map(({ action }) => action.do)).toEqual(["enqueue", "drop_message", "stop", "cut_both", "mend_all", "restart"]);
   expect(mouse.dropped).toBe(keys.dropped);
   expect(fingers.dropped).toBe(keys.dropped);
   expect(mouse.recording).toEqual(keys.recording);

@@ -325,7 +325,7 @@ pub enum Action {
         command: String,
     },
     /// Let the client send a request to the leader once its earlier ones have their answers, so that they take effect in
-    /// order. It does not wait for routine writes, or for a second client.
+    /// order. It does not wait for routine writes, or for a second client. If it need not wait, the journal has a `Submit`.
     Enqueue {
         /// The request as typed, such as `add x 2`.
         command: String,

@@ -21,7 +21,7 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
         && !lab.is_in_lesson()
         && !cluster.is_real()
         && cluster.settings().client.retry_after.is_some();
-    let action = if keeps_order && cluster.head_of_queue().is_some() {
+    let action = if keeps_order {
         Action::Enqueue { command }
     } else {
         let node = to.node(cluster);

@@ -109,8 +109,8 @@ fn facts(
     facts
 }
 
-const fn is_write(action: &Action) -> bool {
-    matches!(action, Action::Submit { .. })
+fn is_write(action: &Action) -> bool {
+    action.request().is_some()
 }
 
 /// Returns the last committed entry of a leader's own term that is still in its log.

@@ -11,8 +11,7 @@ pub enum Recipient {
 }
 
 impl Recipient {
-    /// Returns the node that this describes. If there is none, for example because the cluster has no leader, returns
-    /// the running node that received the last command, or else the first running node, or else node 1.
+    /// Returns the node that this describes. If there is none, returns [`Cluster::node_to_ask`].
     pub fn node(self, cluster: &Cluster) -> NodeId {
         let runs = |node: &NodeId| cluster.running(*node) == Some(Running::Running);
         let follows = |node: &NodeId| runs(node) && cluster.role(*node) != Some(Role::Leader);
@@ -21,9 +20,7 @@ impl Recipient {
             Self::Follower => cluster.node_ids().find(follows),
             Self::Node(node) => Some(node),
         };
-        let last = || cluster.submissions().last().map(|last| last.node).filter(runs);
-        let first = || cluster.node_ids().find(runs);
-        named.or_else(last).or_else(first).unwrap_or(NodeId(1))
+        named.unwrap_or_else(|| cluster.node_to_ask())
     }
 }
 

@@ -23,6 +23,7 @@ impl Cluster {
     pub fn act(&mut self, action: Action) -> Result<EventId, ActError> {
         self.check(&action)?;
         self.switch_to_simulation();
+        let action = self.skip_empty_queue(action);
         let event = self.record(None, EventKind::Acted(action.clone()), Causes::NONE);
         let causes = Causes::one(event);
         if action.request().is_none() {

@@ -4,6 +4,7 @@ use super::submit;
 use crate::Lab;
 use crate::command::Command;
 use crate::conditions::default_run;
+use crate::conditions::rule::Rule;
 use crate::conditions::variant::Variant;
 use crate::playback::clock::Speed;
 use crate::topology::recipient::Recipient;
@@ -90,6 +91,12 @@ fn visit(seed: u64) -> (usize, usize) {
     }
     repair(&mut lab);
     lab.act(Action::StopWriting);
+    if random.below(2) == 0 {
+        // The replay takes another course, in which other commands have to wait.
+        crate::actions::replay::toggle(&mut lab, Rule::CheckQuorum);
+        lab.go_live();
+        repair(&mut lab);
+    }
     wait(&mut lab, 8_000);
 
     let cluster = lab.cluster();
@@ -131,8 +138,9 @@ fn visit(seed: u64) -> (usize, usize) {
         );
     }
     assert!(cluster.violations().next().is_none(), "seed {seed}");
-    let actions = lab.run().actions().iter();
-    let queued = actions.filter(|done| matches!(done.action, Action::Enqueue { .. }));
+    let records = cluster.journal().iter();
+    let queued =
+        records.filter(|record| matches!(record.what, raft_sim::EventKind::Acted(Action::Enqueue { .. })));
     (queued.count(), repeated)
 }
 

@@ -33,7 +33,7 @@ pub(super) fn caption(cluster: &Cluster, unrest: Unrest, quiet: Option<Micros>) 
         false => tails.or(commit),
     }?;
     Some(Caption {
-        remedy: Some(write(leader, status.last.index.next())),
+        remedy: Some(write(status.last.index.next())),
         ..caption
     })
 }
@@ -106,11 +106,10 @@ fn open_commit(cluster: &Cluster, leader: NodeId, status: &Status) -> Option<Cap
 }
 
 /// The value is the index of the new entry, so that no two of these writes read the same.
-fn write(leader: NodeId, index: Index) -> Remedy {
+fn write(index: Index) -> Remedy {
     Remedy {
         label: texts::write(&format!("y={index}")),
-        actions: vec![Action::Submit {
-            node: leader,
+        actions: vec![Action::Enqueue {
             command: format!("set y {index}"),
         }],
     }

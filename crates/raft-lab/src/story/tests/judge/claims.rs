@@ -468,8 +468,7 @@ fn is_ignored(c: &Case, node: NodeId) -> bool {
 /// Returns `true` if the latest gesture has restarted this node.
 fn was_just_restarted(c: &Case, node: NodeId) -> bool {
     let mut acted = (c.facts.records()).filter_map(|record| match &record.what {
-        EventKind::Acted(Action::Submit { .. }) => None,
-        EventKind::Acted(action) => Some((record.at, action)),
+        EventKind::Acted(action) if action.request().is_none() => Some((record.at, action)),
         _ => None,
     });
     let at = acted.next().map(|(at, _)| at);
