@@ -89,7 +89,7 @@ test("without a majority, Remove stays in the menu and says what helps", async (
   await lab.openMenu(leader);
   // Playwright would wait for a button with `aria-disabled`, which a person can press.
   await page.locator('.card [data-command="remove"]').click({ force: true });
-  await expect(page.locator("[data-notice]")).toContainText("Changing members needs a majority too. Restart a node.");
+  await expect(page.locator("[data-notice]")).toContainText("Changing members needs a majority too. Restart or resume a node.");
 });
 
 test("the board stands still under the pointer, and then follows the log again @chromium", long, async ({ lab, page }) => {

@@ -70,10 +70,13 @@ pub(crate) fn toggle_failing(lab: &mut Lab) {
     lab.notify(i18n::FAILING_BEGINS);
 }
 
-/// The cost of a slow disk shows only while the client writes, which it does not in the opening.
+/// The cost of a slow disk shows only while the client writes. So it starts, unless the visitor has switched it off.
 pub(crate) fn slow_disk(lab: &mut Lab, node: NodeId) {
     if lab.is_in_opening() {
         lab.end_opening();
+    }
+    let mut past = conditions::past_actions(lab.run()).iter();
+    if !past.any(|done| done.action == Action::StopWriting) {
         client::set_writing(lab, true);
     }
     lab.act(Action::SetDisk { node, settings: SLOW });

@@ -126,7 +126,7 @@ mod tests {
         lab.act_all([1, 2, 3].map(|node| Action::Stop { node: NodeId(node) }));
         lab.advance_to(Instant(3_000_000));
         Command::Remove.run_on(NodeId(1), &mut lab);
-        let advice = "Changing members needs a majority too. Restart a node.";
+        let advice = "Changing members needs a majority too. Restart or resume a node.";
         assert_eq!(lab.notice().unwrap().text, advice);
     }
 

@@ -190,14 +190,14 @@ pub const TABLE: &[Entry] = &[
         || (Text::new("Slow its disk", "Platte bremsen"),
             Text::new("Make the disk of the selected node take 200 ms for each write. Its details have other values.", "Lässt die Platte des gewählten Knotens 200 ms je Schreibvorgang brauchen. Andere Werte gibt es in seinen Details.")),
         OnNode(cluster::slow_disk)).acts(&[Kind::Settings]).not_in_challenges().needs(Requirement::Simulation)
-        .when(|facts| matches!(facts.node, Some(Running::Running)) && !facts.has_faulty_disk)
-        .otherwise(|facts| disabled::not_running_or(facts, super::texts::DISK_IS_FAULTY)),
+        .when(|facts| matches!(facts.node, Some(Running::Running)) && !facts.has_faulty_disk && !facts.in_lesson)
+        .otherwise(|facts| disabled::not_running_or(facts, super::texts::DISK_IS_FAULTY).filter(|_| !facts.in_lesson)),
     entry(Command::RepairDisk, Group::Node, "repair-disk", &[],
         || (Text::new("Repair its disk", "Platte reparieren"),
             Text::new("Let the slow or stalled disk of the selected node work as usual.", "Lässt die langsame oder hängende Platte des gewählten Knotens wieder normal arbeiten.")),
         OnNode(cluster::repair_disk)).acts(&[Kind::Settings]).not_in_challenges().needs(Requirement::Simulation)
-        .when(|facts| facts.has_faulty_disk)
-        .otherwise(|facts| Some(if facts.node.is_some() { super::texts::DISK_WORKS } else { texts::SELECT_A_NODE }.into())),
+        .when(|facts| facts.has_faulty_disk && !facts.in_lesson)
+        .otherwise(|facts| (!facts.in_lesson).then(|| if facts.node.is_some() { super::texts::DISK_WORKS } else { texts::SELECT_A_NODE }.into())),
     entry(Command::TimeOut, Group::Node, "time-out", &["t"],
         || (Text::new("Start an election", "Wahl starten"),
             Text::new("Make the election timer of the selected node run out.", "Lässt den Wahl-Timer des gewählten Knotens ablaufen.")),

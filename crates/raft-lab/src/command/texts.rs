@@ -24,10 +24,10 @@ pub(super) const DISK_IS_FAULTY: Text = Text::new(
 );
 pub(super) const DISK_WORKS: Text = Text::new("Its disk works as usual.", "Seine Platte arbeitet normal.");
 pub(super) const CHANGE_NEEDS_MAJORITY: Text = Text::new(
-    "Changing members needs a majority too. Restart a node.",
-    "Auch eine Änderung der Mitglieder braucht eine Mehrheit. Starte einen Knoten neu.",
+    "Changing members needs a majority too. Restart or resume a node.",
+    "Auch eine Änderung der Mitglieder braucht eine Mehrheit. Hole einen Knoten zurück.",
 );
 pub(super) const LEADER_NEEDS_MAJORITY: Text = Text::new(
-    "There is no leader, and electing one needs a majority. Restart a node.",
-    "Es gibt keinen Leader, und eine Wahl braucht eine Mehrheit. Starte einen Knoten neu.",
+    "There is no leader, and electing one needs a majority. Restart or resume a node.",
+    "Es gibt keinen Leader, und eine Wahl braucht eine Mehrheit. Hole einen Knoten zurück.",
 );

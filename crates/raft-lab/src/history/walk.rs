@@ -7,8 +7,11 @@
 use crate::conditions::deviations::Deviations;
 use crate::history::branches::{divergence, start_alike};
 use raft_sim::{
-    Action, Event, EventId, EventKind, Instant, Record, Recording, ReplayError, Role, Run, Stamp,
+    Action, Event, EventId, EventKind, Instant, Micros, Record, Recording, ReplayError, Role, Run, Stamp,
 };
+
+/// Outages whose lengths differ by less are the same news.
+const OUTAGE_DIFFERENCE_MIN: Micros = Micros::from_millis(50);
 
 /// A search in progress. Before `next`, the runs have no difference.
 #[derive(Debug)]
@@ -126,7 +129,7 @@ impl DifferenceSearch {
             }
             EventKind::Answered { submission, .. } => !self.sides[side].cluster().is_routine(*submission),
             // The wait for the first leader is no outage.
-            EventKind::WritesStalled { since } => {
+            EventKind::WritesStalled { since } | EventKind::WritesResumed { since } => {
                 (self.sides[side].writes().outages().iter()).any(|outage| outage.from == *since)
             }
             EventKind::Acted(_) | EventKind::Broken(_) | EventKind::ReadAnswered { .. } => true,
@@ -137,7 +140,7 @@ impl DifferenceSearch {
 
     /// The same news may come a little earlier or later, and at another index.
     fn are_alike(&self, a: &Record, b: &Record) -> bool {
-        use EventKind::{Acted, Answered, Node, ReadAnswered, WritesStalled};
+        use EventKind::{Acted, Answered, Node, ReadAnswered, WritesResumed, WritesStalled};
         if self.counts_every_record {
             return same(a, b);
         }
@@ -153,6 +156,9 @@ impl DifferenceSearch {
             (Answered { answer, .. }, Answered { answer: other, .. })
             | (ReadAnswered { answer, .. }, ReadAnswered { answer: other, .. }) => answer == other,
             (WritesStalled { .. }, WritesStalled { .. }) => true,
+            (WritesResumed { since }, WritesResumed { since: other }) => {
+                a.at.since(*since).0.abs_diff(b.at.since(*other).0) < OUTAGE_DIFFERENCE_MIN.0
+            }
             (Acted(_), _) => a.what == b.what && a.at == b.at,
             _ => a.what == b.what,
         };

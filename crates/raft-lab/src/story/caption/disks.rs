@@ -34,8 +34,13 @@ pub(super) fn caption(cluster: &Cluster, news: Option<&Line>, writes: u32, now: 
         && cluster.submissions().any(|write| !write.state.is_settled());
     let has_spare = disks.quick.len() >= disks.majority;
     let limit = Micros(cluster.setting_of(disks.leader, NodeSetting::DiskStallMax));
+    let jitter = cluster.disk_settings(disks.leader)?.jitter;
     match DiskFault::of(cluster, disks.leader) {
-        Some(DiskFault::Slow(flush)) if flush < limit => has_written.then(|| slow_leader(cluster, &disks)),
+        Some(DiskFault::Slow(flush)) if flush.0 + jitter.0 < limit.0 => {
+            has_written.then(|| slow_leader(cluster, &disks))
+        }
+        // Only some of its writes take too long.
+        Some(DiskFault::Slow(flush)) if flush.0.saturating_sub(jitter.0) < limit.0 => None,
         Some(_) => {
             let since = cluster.node(disks.leader)?.status.writes_since;
             let why = texts::steps_down_after(disks.leader, limit);
