@@ -6,6 +6,7 @@ use crate::modes::faults::{event_time, has_led};
 use crate::modes::opening::step::elected_at;
 use crate::topology::islands::is_replicating;
 use crate::topology::reach::Reach;
+use crate::topology::recipient::Recipient;
 use crate::topology::running::{Voters, runs};
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState, SubmissionView};
 
@@ -27,9 +28,10 @@ pub fn next_write(run: &Run) -> Action {
     let command = (5..=u32::MAX)
         .map(|value| format!("set x {value}"))
         .find(|command| command != ON_LARGE_SIDE && !was_sent(run, command));
-    Action::Enqueue {
-        command: command.unwrap_or_default(),
-    }
+    submit(
+        Recipient::Leader.node(run.cluster()),
+        &command.unwrap_or_default(),
+    )
 }
 
 /// Returns what the client does now in the opening. With pre-vote, which a cut link has switched on, it keeps writing.
@@ -50,7 +52,7 @@ pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
 
 /// Returns what the client does now in the lab.
 pub(super) fn due_in_lab(run: &Run) -> Option<Action> {
-    let has_written = (past_actions(run).iter()).any(|done| done.action.request().is_some());
+    let has_written = (past_actions(run).iter()).any(|done| matches!(done.action, Action::Submit { .. }));
     match has_written {
         true => routine(run),
         false => first(run).filter(|_| !was_switched(run)),

@@ -54,7 +54,7 @@ pub(super) const SENTENCES: &[Claim] = &[
     ("{node} refuses under both rules, because {node}’s log is less up to date", |c| c.has(1, |event| matches!(event, Event::VoteRefused { candidate, why: VoteRefusal::LogBehind { theirs, ours }, .. } if c.is(2, *candidate) && theirs < ours))),
     ("{node} was in term {n}, and got an? [a-z ]+ of term {n} from {node}", |c| [RuleName::NewTerm, RuleName::Vote, RuleName::Accept].into_iter().any(|rule| c.decided(rule, 1, &[(Name::CurrentTerm, 2), (Name::Term, 3)]))),
     ("The client sent {n} commands? in this time", |c| {
-        let sent = c.actions().filter(|action| matches!(action, Action::Submit { .. })).count() as u64;
+        let sent = c.actions().filter(|action| action.request().is_some()).count() as u64;
         sent == c.number(1) || c.first == 0 && sent > c.number(1)
     }),
     ("A node first takes a later term, so here the message’s is never later than its own", |c| c.decisions.iter().all(|(_, decision)| value(decision, Name::Term) <= value(decision, Name::CurrentTerm))),

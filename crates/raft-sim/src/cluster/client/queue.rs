@@ -3,7 +3,7 @@
 use crate::action::{Action, Running};
 use crate::cluster::Cluster;
 use crate::cluster::journal::{AskReason, Causes};
-use crate::cluster::view::{Observed, SubmissionState};
+use crate::cluster::view::SubmissionState;
 use crate::id::{EventId, SubmissionId};
 use crate::kv::ClientRequest;
 use raft::NodeId;
