@@ -146,7 +146,7 @@ impl Node {
                 self.become_leader(RoleReason::WonElection { yes, needed });
             }
             VoteResult::Lost if counts_refusals => {
-                self.become_follower(None, RoleReason::LostElection { no, needed })
+                self.become_follower(None, RoleReason::LostElection { no, needed });
             }
             VoteResult::Won | VoteResult::Lost | VoteResult::Pending => {}
         }

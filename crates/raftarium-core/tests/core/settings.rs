@@ -19,6 +19,24 @@ fn running_node_accepts_new_timeouts_but_not_new_id() {
     assert_eq!(refused, Err(InputError::Config(fixed)));
 }
 
+#[cfg(feature = "mutants")]
+#[test]
+fn leader_keeps_its_variant_also_in_a_copy() {
+    use raftarium_core::Variant;
+    let mut cluster = Cluster::with_variant(3, |_| {}, Variant::Figure2Only);
+    cluster.elect(N1);
+    let config = cluster.nodes[&N1].config().clone();
+    #[cfg(feature = "serde")]
+    {
+        let copy = deserialize_node(&serialize_node(&cluster.nodes[&N1])).unwrap();
+        assert_eq!(copy.config(), &config);
+    }
+    let variant = Variant::WithExtensions;
+    let refused = cluster.input(N1, Input::Reconfigure(Box::new(Config { variant, ..config })));
+    let fixed = ConfigError::Fixed { setting: "variant" };
+    assert_eq!(refused, Err(InputError::Config(fixed)));
+}
+
 #[test]
 fn error_for_an_invalid_setting_names_the_setting() {
     let with = |change: fn(&mut Config)| {

@@ -8,8 +8,7 @@ use crate::story::entry;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendReply, Message};
 use raft_sim::{
-    Cluster, Event, EventKind, MessageKind, Observed, Packet, PacketKind, Role, SubmissionId,
-    node_name,
+    Cluster, Event, EventKind, MessageKind, Observed, Packet, PacketKind, Role, SubmissionId, node_name,
 };
 
 const HEARTBEAT: PacketKind = PacketKind::Raft(MessageKind::Heartbeat);
