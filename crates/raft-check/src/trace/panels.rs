@@ -53,12 +53,13 @@ impl Evidence<'_> {
         let has_votes = choice.middle.is_some_and(|middle| self.is_about_vote(middle))
             || self.transcript.events[last].reply().is_some() && self.is_about_vote(last);
         let panel = |number: usize| {
-            let mut panel = Panel::default();
-            panel.step = steps.partition_point(|step| *step < number);
-            if has_votes {
-                panel.votes.clone_from(&moments[panel.step].votes);
+            let step = steps.partition_point(|step| *step < number);
+            let votes = has_votes.then(|| moments[step].votes.clone());
+            Panel {
+                step,
+                votes: votes.unwrap_or_default(),
+                ..Panel::default()
             }
-            panel
         };
         let mut panels = Vec::from_iter(choice.first.map(|first| self.tell(first, panel(first))));
         if let Some(middle) = choice.middle {
