@@ -186,3 +186,13 @@ test("ten thousand writes leave frames cheap, memory bounded and links short @ch
   await untilWritten(lab, leader, 10_000);
   expect(await measure()).toBeLessThan(early * FRAME_TIMES_MAX);
 });
+
+test("the search pauses the leader if no node is selected, and the caption tells the cost", async ({ lab, page }) => {
+  await page.goto("./#lab");
+  const leader = await lab.leader();
+  await page.keyboard.press("Control+k");
+  await page.locator('[data-field="palette"]').pressSequentially("GC pause");
+  await page.keyboard.press("Enter");
+  await expect(lab.node(leader)).toHaveAttribute("data-state", "paused");
+  await expect(page.locator(".caption-says")).toContainText("Writes resumed after");
+});

@@ -180,8 +180,13 @@ impl App {
         match request {
             Request::Command(command) => return self.command(command),
             Request::Choose(choice) => {
+                let facts = lab.facts();
+                let leader = lab.cluster().leader();
                 return Reply::from(Request::CloseOverlay).and(match choice {
-                    Choice::Command(command) => Request::Command(command),
+                    Choice::Command(command) => match leader.filter(|_| command.falls_to_leader(&facts)) {
+                        Some(leader) => Request::CommandOn(command, leader),
+                        None => Request::Command(command),
+                    },
                     Choice::Select(selection) => Request::Select(Some(selection)),
                     Choice::Lesson(address) => Request::GoTo(Route::parse(&address).unwrap_or_default()),
                     Choice::Word(word) => Request::Open(Overlay::Glossary(Some(word))),

@@ -30,6 +30,15 @@ impl Command {
         self.run_with(Some(node), lab);
     }
 
+    /// Returns `true` if the search offers this fault for the leader. No node is selected, and a click would stop one.
+    pub fn falls_to_leader(self, facts: &Facts) -> bool {
+        matches!(self, Self::PauseNode | Self::SlowDisk)
+            && facts.node.is_none()
+            && !facts.in_lesson
+            && self.refusal(facts).is_none()
+            && Self::StopLeader.available(facts)
+    }
+
     /// Returns `true` if the run must be saved after [`Self::run`].
     pub fn changes_run(self) -> bool {
         !matches!(self.entry().effect, Effect::View(_) | Effect::Page)

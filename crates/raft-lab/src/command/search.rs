@@ -82,7 +82,7 @@ pub fn search(typed: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
             label: entry.label().into(),
             help: entry.help().now().to_owned(),
             key: entry.keys.first().copied(),
-            available: entry.command.available(facts),
+            available: entry.command.available(facts) || entry.command.falls_to_leader(facts),
         });
     }
     let mut select = |selection, label: String| {

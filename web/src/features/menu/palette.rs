@@ -120,6 +120,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
                 aria-selected={if on { "true" } else { "false" }} aria-disabled={(!hit.available).then_some("true")}
                 onclick={move |_: MouseEvent| choose_if_available(&chosen, &onchoose)}>
                 <b>{ &hit.label }</b>
+                if command.is_some_and(|command| command.falls_to_leader(&props.facts)) { <i>{ texts::ON_LEADER.now() }</i> }
                 if !hit.available { <i>{ disabled_reason.unwrap_or_else(|| texts::UNAVAILABLE.to_string()) }</i> }
                 { for hit.key.map(|key| html! { <kbd>{ key_name(key) }</kbd> }) }
                 <small>{ &hit.help }</small>

@@ -25,3 +25,4 @@ pub const NEW_VERSION: Text = Text::new(
 );
 
 pub const SECTIONS: Text = Text::new("Pages", "Seiten");
+pub const ON_LEADER: Text = Text::new("for the leader", "für den Leader");
