@@ -76,7 +76,7 @@ impl OpeningScript {
 
     fn due(&self, run: &Run) -> Option<Vec<Action>> {
         if !self.newcomer {
-            return writes::due_in_lab(run).map(|action| vec![action]);
+            return writes::due_in_lab(run);
         }
         if let Some(action) = writes::due_in_opening(run).or_else(|| failover::due_return(run)) {
             return Some(vec![action]);

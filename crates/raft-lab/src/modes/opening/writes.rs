@@ -4,7 +4,7 @@ use crate::conditions::rule::current_settings;
 use crate::conditions::{START_WRITING, past_actions, starts_writing};
 use crate::modes::faults::{event_time, has_led};
 use crate::modes::opening::step::elected_at;
-use crate::topology::islands::is_replicating;
+use crate::topology::islands::{is_replicating, islands};
 use crate::topology::reach::Reach;
 use crate::topology::recipient::Recipient;
 use crate::topology::running::{Voters, runs};
@@ -50,13 +50,22 @@ pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
         .or_else(|| routine(run).filter(|_| keeps_writing()))
 }
 
-/// Returns what the client does now in the lab.
-pub(super) fn due_in_lab(run: &Run) -> Option<Action> {
-    let has_written = (past_actions(run).iter()).any(|done| matches!(done.action, Action::Submit { .. }));
-    match has_written {
-        true => routine(run),
-        false => first(run).filter(|_| !was_switched(run)),
+/// Returns what the client does now in the lab. It leaves the stage to a visitor who types commands.
+pub(super) fn due_in_lab(run: &Run) -> Option<Vec<Action>> {
+    let has_done = |is_like: fn(&Action) -> bool| past_actions(run).iter().any(|done| is_like(&done.action));
+    if was_switched(run) || has_done(|action| matches!(action, Action::Enqueue { .. })) {
+        return None;
     }
+    // Such a fault can last, and its cost shows only while the client writes.
+    if has_done(|action| matches!(action, Action::Pause { .. } | Action::Partition { .. })) {
+        let split = (!islands(run).is_empty()).then_some(Action::SplitClients);
+        return is_told(run).then(|| [START_WRITING].into_iter().chain(split).collect());
+    }
+    let action = match has_done(|action| matches!(action, Action::Submit { .. })) {
+        true => routine(run),
+        false => first(run),
+    };
+    Some(vec![action?])
 }
 
 fn first(run: &Run) -> Option<Action> {

@@ -270,6 +270,37 @@ fn elections_of_a_cut_off_follower_do_not_replace_the_caption_of_a_command() {
     assert_eq!(caption_after(&mut lab, 1_000), "x=6 is committed.");
 }
 
+fn lab_with_a_leader() -> Lab {
+    let mut lab = first_visit(Speed::AUTO);
+    lab.end_opening();
+    play_until(&mut lab, |lab| lab.cluster().leader().is_some());
+    lab
+}
+
+#[test]
+fn early_pause_or_split_in_the_lab_shows_its_cost() {
+    let faults: [fn(&mut Lab, NodeId); 2] = [
+        |lab, node| assert!(lab.act(Action::Pause { node })),
+        |lab, node| lab.partition(&[node], None),
+    ];
+    for fault in faults {
+        let mut lab = lab_with_a_leader();
+        let leader = lab.cluster().leader().unwrap();
+        fault(&mut lab, leader);
+        play_until(&mut lab, |lab| text(lab).contains("Writes resumed after"));
+    }
+}
+
+#[test]
+fn answer_to_a_typed_command_stays_in_the_caption_of_the_lab() {
+    use crate::topology::recipient::Recipient;
+    let mut lab = lab_with_a_leader();
+    crate::actions::client::submit(&mut lab, "set y 1", Recipient::Leader);
+    crate::actions::client::submit(&mut lab, "get y", Recipient::Leader);
+    play_until(&mut lab, |lab| lab.now() > Instant(2_000_000));
+    assert!(text(&lab).contains("y = 1"), "{}", text(&lab));
+}
+
 #[test]
 fn page_stops_no_node_for_a_returning_visitor() {
     let mut lab = first_visit(Speed::default());
