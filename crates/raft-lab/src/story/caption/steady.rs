@@ -42,6 +42,9 @@ pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> 
             why: match behind[..] {
                 _ if deviates(cluster) => cause + ".",
                 [node] if is_ignored(cluster, node, leader) => format!("{cause}. {IS_IGNORED}."),
+                [node] if is_held_back(cluster, node, leader) => {
+                    format!("{cause}. {}.", texts::cannot_depose(leader))
+                }
                 _ => format!("{cause}. {}.", texts::STILL_A_MAJORITY),
             },
             about: About {
@@ -60,6 +63,21 @@ pub(super) fn caption(cluster: &Cluster, writes: u32, quiet: Option<Micros>) -> 
         is_routine: true,
         ..Caption::default()
     })
+}
+
+/// Returns `true` if only pre-vote keeps a node that is behind from raising the leader's term.
+fn is_held_back(cluster: &Cluster, node: NodeId, leader: NodeId) -> bool {
+    let settings = current_settings(cluster);
+    let term = |node| cluster.node(node).map(|view| view.status.term);
+    let reach = Reach::of(cluster);
+    let is_between = |other| {
+        runs(cluster, other) && reach.are_connected(node, other) && reach.are_connected(other, leader)
+    };
+    settings.pre_vote
+        && !settings.check_quorum
+        && runs(cluster, node)
+        && term(node) <= term(leader)
+        && cluster.node_ids().any(is_between)
 }
 
 /// Returns `true` if check-quorum keeps all the nodes that a candidate reaches in the leader's older term.

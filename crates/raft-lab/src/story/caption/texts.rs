@@ -30,6 +30,13 @@ pub(super) const STILL_A_MAJORITY: Text = Text::new(
     "The others are still a majority",
     "Die anderen sind noch eine Mehrheit",
 );
+pub(super) fn cannot_depose(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "Pre-vote keeps it from deposing {leader}",
+        "Nur die Vorabstimmung hindert ihn, {leader} abzusetzen"
+    )
+}
 pub(super) fn several_leaders(count: usize, newest: NodeId) -> String {
     let (count, newest) = (
         number(u32::try_from(count).unwrap_or(u32::MAX)),

@@ -160,6 +160,9 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "NS falls? behind", |c| c.facts.0.leader().is_some_and(|leader| c.all(0, |node| c.facts.last(node) != c.facts.last(leader)))),
     (Plain, "It is not running", |c| c.subject(|node| !c.facts.runs(node))),
     (Plain, "N cannot reach them", |c| are_several(c) && c.subjects().iter().all(|node| !c.facts.can_talk(c.node(0), *node))),
+    (Plain, "Pre-vote keeps it from deposing N", |c| {
+        c.facts.leads(c.node(0)) && c.subject(|node| c.facts.runs(node) && c.facts.last(node) < c.facts.last(c.node(0)))
+    }),
     (Plain, "The others are still a majority", |c| c.facts.working_leader().is_some()),
     (Effect, "The leader keeps changing|A node that cannot hear it raises the term, so it must step down", |c| c.facts.has_cuts()),
     (Effect, "N cannot commit, and will not step down", |c| c.facts.leads(c.node(0)) && !c.facts.has_majority(c.node(0))),
