@@ -5,6 +5,7 @@
 //! of the paper, every record counts: the first one that differs is the decision of that rule.
 
 use crate::conditions::deviations::Deviations;
+use crate::conditions::rule::Rule;
 use crate::history::branches::{divergence, start_alike};
 use raft_sim::{
     Action, Event, EventId, EventKind, Instant, Micros, Record, Recording, ReplayError, Role, Run, Stamp,
@@ -123,6 +124,7 @@ impl DifferenceSearch {
     fn counts(&self, side: usize, record: &Record) -> bool {
         let is_news = match &record.what {
             // These are the settings that tell the runs apart.
+            EventKind::Acted(action) if Rule::switched_by(action).is_some() => false,
             EventKind::Acted(Action::Configure { .. } | Action::Figure2Only) => self.have_same_start,
             EventKind::Node(Event::RoleChanged { from, to, .. }) => {
                 *from == Role::Leader || matches!(to, Role::Candidate | Role::Leader)
