@@ -60,16 +60,16 @@ pub fn search(typed: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
         .split_whitespace()
         .collect();
     let mut found: Vec<(Order, Hit)> = Vec::new();
-    let mut offer = |hit: Hit| {
+    let mut offer = |mut hit: Hit| {
         let synonyms = SYNONYMS
             .iter()
             .find(|(command, _)| hit.choice == Choice::Command(*command));
         let synonyms = synonyms.map_or("", |(_, synonyms)| synonyms.now());
         if let Some(rank) = rank(&words, &folded(&hit.label), synonyms, &hit.help) {
-            found.push((
-                (rank.saturating_sub(RANK_STRONG_MATCH), !hit.available, rank),
-                hit,
-            ));
+            let order = (rank.saturating_sub(RANK_STRONG_MATCH), !hit.available, rank);
+            // A command that falls to the leader can be chosen, but does not outrank one that needs no selection.
+            hit.available |= matches!(hit.choice, Choice::Command(command) if command.falls_to_leader(facts));
+            found.push((order, hit));
         }
     };
     for entry in TABLE {
@@ -82,7 +82,7 @@ pub fn search(typed: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
             label: entry.label().into(),
             help: entry.help().now().to_owned(),
             key: entry.keys.first().copied(),
-            available: entry.command.available(facts) || entry.command.falls_to_leader(facts),
+            available: entry.command.available(facts),
         });
     }
     let mut select = |selection, label: String| {
