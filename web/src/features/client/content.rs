@@ -108,6 +108,7 @@ fn brief(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<String> {
         ));
     }
     Some(match submission.state {
+        SubmissionState::Queued => format!("{} {}", submission.command, waits_for_earlier(cluster)),
         SubmissionState::Waiting { entry } => match silence::lag(cluster, submission.node, *entry) {
             Some(lag) => lab_texts::lag(node_name(submission.node), lag),
             None if cluster.is_edited() => texts::NOT_COMMITTED.to_owned(),
