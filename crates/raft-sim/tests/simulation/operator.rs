@@ -55,7 +55,10 @@ fn fields(config: &Config) -> serde_json::Map<String, serde_json::Value> {
 #[test]
 fn fault_runs_change_every_setting_on_running_nodes_and_across_restarts() {
     let mut live: BTreeSet<_> = fields(&Config::new(NodeId(1), 0)).keys().cloned().collect();
-    live.retain(|name| !["id", "cluster", "seed", "rules"].contains(&name.as_str()));
+    // The last two say which Raft runs. They are no settings of an operator.
+    live.retain(|name| {
+        !["id", "cluster", "seed", "rules", "variant", "separate_no_ops"].contains(&name.as_str())
+    });
     let mut restarted = live.clone();
     for n in 0..200 {
         let mut run = busy_run(n, |_| {});
