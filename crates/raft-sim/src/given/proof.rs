@@ -49,13 +49,20 @@ pub enum NoProof {
     Failed,
 }
 
-/// Continues [`Table::start`] with an election of `node`, until it has lost, or has repaired the log of every
-/// running node.
+/// Returns the run at the table with Figure 2 only, which is the Raft that an exam asks about.
+fn start(table: &Table) -> Result<Run, NoProof> {
+    let mut run = table.start();
+    run.act(Action::Figure2Only).map_err(|_| NoProof::Failed)?;
+    Ok(run)
+}
+
+/// Continues [`Table::start`] with Figure 2 only and an election of `node`, until it has lost, or every running node has
+/// its log. A longer log keeps its tail, because nothing conflicts with that.
 ///
 /// # Errors
 /// The node is not running, or the run fails.
 pub fn prove_election(table: &Table, node: NodeId) -> Result<Run, NoProof> {
-    let mut run = table.start();
+    let mut run = start(table)?;
     run.cluster().core(node).ok_or(NoProof::Missing)?;
     campaign(&mut run, node).ok_or(NoProof::Failed)?;
     if run.cluster().leader() == Some(node) {
@@ -64,12 +71,12 @@ pub fn prove_election(table: &Table, node: NodeId) -> Result<Run, NoProof> {
     Ok(run)
 }
 
-/// Continues [`Table::start`] until no log has the entry that `node` has at `index`.
+/// Continues [`Table::start`] with Figure 2 only, until no log has the entry that `node` has at `index`.
 ///
 /// # Errors
 /// There is no such entry, or it is safe, or the run fails.
 pub fn prove_loss(table: &Table, node: NodeId, index: Index) -> Result<Run, NoProof> {
-    let run = table.start();
+    let run = start(table)?;
     let entry = entry_at(run.cluster(), node, index).ok_or(NoProof::Missing)?;
     if table.is_safe(entry) {
         return Err(NoProof::Safe);
@@ -94,6 +101,13 @@ fn lose(table: &Table, mut run: Run, entry: LogId) -> Option<Run> {
     }
     campaign(&mut run, nodes[winner])?;
     repair(&mut run, nodes[winner])?;
+    if nodes
+        .iter()
+        .any(|node| entry_at(run.cluster(), *node, entry.index) == Some(entry))
+    {
+        write(&mut run, nodes[winner])?;
+        repair(&mut run, nodes[winner])?;
+    }
     if !rounds.is_empty() {
         set_timers(&mut run, Timer::Usual)?;
     }
@@ -191,8 +205,20 @@ fn repair(run: &mut Run, leader: NodeId) -> Option<()> {
     let last = run.cluster().core(leader)?.log().last();
     wait(run, &|cluster| {
         let mut cores = cluster.ids().filter_map(|node| cluster.core(node));
-        cores.all(|core| core.log().last() == last && core.commit_index() == last.index)
+        cores.all(|core| core.leader() == Some(leader) && core.log().term_at(last.index) == Some(last.term))
             && cluster.are_disks_idle()
+    })
+}
+
+/// Gives a leader an entry of its own term.
+fn write(run: &mut Run, node: NodeId) -> Option<()> {
+    let term = run.cluster().core(node)?.term();
+    let command = format!("set x {term}");
+    run.act(Action::SubmitOnce { node, command }).ok()?;
+    wait(run, &|cluster| {
+        cluster
+            .core(node)
+            .is_some_and(|core| core.log().last().term == term)
     })
 }
 
@@ -225,6 +251,7 @@ fn play_round(run: &mut Run, round: &Round, nodes: &[NodeId]) -> Option<()> {
         let (follower, _) = waiting.remove(done(run.cluster())?);
         run.act(Action::CutBoth { a: node, b: follower }).ok()?;
     }
+    write(run, node)?;
     wait(run, &Cluster::are_disks_idle)?;
     run.act(Action::Stop { node }).ok()?;
     // Long enough to see that it is down.

@@ -198,8 +198,8 @@ pub(crate) fn has_won(node: NodeId) -> (String, String) {
             "{node} hat gewonnen, und jeder laufende Knoten hat sein Log."
         ),
         say!(
-            "The last entry is the no-op with which it began its term.",
-            "Der letzte Eintrag ist der No-op, mit dem sein Term begann."
+            "A longer log keeps its end, until a new entry conflicts with it.",
+            "Ein längeres Log behält sein Ende, bis ein neuer Eintrag ihm widerspricht."
         ),
     )
 }

@@ -26,10 +26,10 @@ pub(super) fn check_elections(table: &Table) {
         let run = given::prove_election(table, node).expect(&context);
         let cluster = run.cluster();
         assert_eq!(cluster.leader(), candidate.can_win.then_some(node), "{context}");
-        let mut repaired = terms(&table.rows()[node.0 as usize - 1]);
-        repaired.push(cluster.core(node).unwrap().term().0);
+        assert!(cluster.is_figure_2_only());
+        let repaired = terms(&table.rows()[node.0 as usize - 1]);
         for (other, row) in table.nodes() {
-            let is_repaired = candidate.can_win && !row.is_stopped;
+            let is_repaired = candidate.can_win && !row.is_stopped && !terms(row).starts_with(&repaired);
             let expected = if is_repaired { repaired.clone() } else { terms(row) };
             assert_eq!(log_of(cluster, other), expected, "{context}");
         }
@@ -85,6 +85,15 @@ fn proofs_hold_for_the_largest_tables() {
     let table = table(&(0..11).map(row).collect::<String>());
     check_elections(&table);
     check_losses(&table, 39);
+}
+
+#[test]
+fn figure_8_c_ends_as_in_the_paper() {
+    let table = table(given::FIGURE_8_C);
+    let run = given::prove_loss(&table, raft_sim::NodeId(2), Index(2)).unwrap();
+    for (node, _) in table.nodes() {
+        assert_eq!(log_of(run.cluster(), node), [1, 3]);
+    }
 }
 
 #[test]
