@@ -31,6 +31,7 @@ pub(super) enum Problem {
     TitleOrLog,
     NumbersOrTerms,
     NumberOrLog,
+    EmptyCells,
     OtherShape,
     OtherColumn,
     Columns,
@@ -129,6 +130,11 @@ impl Problem {
                 language,
                 "this may be a page number or a log, so delete it, or put a label before each log",
                 "Das kann eine Seitenzahl oder ein Log sein, also lösche es oder schreibe vor jedes Log einen Namen"
+            ),
+            Self::EmptyCells => tr!(
+                language,
+                "this line has only empty cells, so write - for an empty log, or delete it",
+                "Diese Zeile hat nur leere Zellen, also schreibe - für ein leeres Log oder lösche sie"
             ),
             Self::OtherShape => tr!(
                 language,

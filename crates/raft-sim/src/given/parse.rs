@@ -41,11 +41,12 @@ pub(super) fn without_markup(text: &str) -> Result<String, TableError> {
         return Err(Problem::TooLong.at(0));
     }
     let text = text.replace(['\u{feff}', '\u{200b}', '"', '`'], "");
-    // Chinese and Japanese keyboards type their own colon, commas and semicolon.
+    // Chinese and Japanese keyboards type their own digits, colon, commas and semicolon.
     let plain = |char| match char {
         '\u{ff1a}' => ':',
         '\u{ff0c}' | '\u{3001}' | '\u{ff64}' => ',',
         '\u{ff1b}' => ';',
+        '\u{ff10}'..='\u{ff19}' => char::from_digit(u32::from(char) - 0xff10, 10).unwrap_or(char),
         other => other,
     };
     Ok(text.replace("**", "").chars().map(plain).collect())

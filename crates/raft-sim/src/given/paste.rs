@@ -135,13 +135,16 @@ fn guess(text: String) -> Result<Reading, TableError> {
     let is_latex = text.contains('&') && text.contains('\\');
     let (mut rows, mut indexes, mut skipped) = (Vec::new(), None, Vec::new());
     let has_states = has_word_in(STOPPED_WORDS, &text);
-    let mut previous = String::new();
+    let (mut previous, mut empty_cells) = (String::new(), None);
     for (number, line) in (1..).zip(text.split(LINE_ENDS)) {
         let line = if is_latex {
             without_latex(line)
         } else {
             line.to_owned()
         };
+        if line.contains(ends_cell) && line.chars().all(ends_word) {
+            empty_cells = empty_cells.or(Some(number));
+        }
         let line = line.trim_start_matches(ends_word);
         if !is_ruler(line, rows.is_empty()) {
             match read_line(line, rows.is_empty()).map_err(|problem| problem.at(number))? {
@@ -173,6 +176,10 @@ fn guess(text: String) -> Result<Reading, TableError> {
             .clone_into(&mut previous);
     }
     let indexes = shape::take_indexes(&mut rows).or(indexes);
+    // Only a label tells an empty log from a spare row of a spreadsheet.
+    if let Some(line) = empty_cells.filter(|_| rows.iter().any(|pasted| pasted.row.label.is_none())) {
+        return Err(Problem::EmptyCells.at(line));
+    }
     shape::check(&rows)?;
     for PastedRow { line, row, .. } in &rows {
         if let [Term(digits)] = row.terms[..]

@@ -342,3 +342,16 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn row_of_empty_cells_is_not_dropped_from_a_table_without_labels() {
+    for cell in ["\t", ",", ";"] {
+        let text = "1,1,2\n,,\n1,1,\n,,\n1,,".replace(',', cell);
+        assert_eq!(Table::read(&text).unwrap_err().line(), 2, "{text}");
+    }
+}
+
+#[test]
+fn wide_digits_are_terms() {
+    assert_eq!(Table::parse("S1：１ １ ２"), Table::parse("S1: 1 1 2"));
+}
