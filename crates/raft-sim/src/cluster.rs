@@ -24,6 +24,7 @@ pub(crate) mod journal;
 mod network;
 mod queue;
 mod real;
+mod refusals;
 mod server;
 #[cfg(test)]
 mod tests;
@@ -440,6 +441,9 @@ impl Cluster {
 
     fn record(&mut self, node: Option<NodeId>, what: EventKind, causes: Causes) -> EventId {
         let id = self.journal.end();
+        if let (Some(node), EventKind::Node(event)) = (node, &what) {
+            self.note_refusal(node, event, id);
+        }
         self.journal.push(Record {
             id,
             at: self.now,

@@ -75,6 +75,7 @@ pub(crate) struct Server {
     pub(crate) clock: NodeClock,
     /// Empty state machine, used for restarts.
     empty: Replica,
+    pub(crate) refusal: Option<super::refusals::Refusal>,
     /// Number of starts so far.
     pub(crate) incarnation: u64,
     pub(crate) timer: Option<NodeTimer>,
@@ -146,6 +147,7 @@ impl Server {
             machine: empty.clone(),
             empty,
             clock: NodeClock::TRUE,
+            refusal: None,
             incarnation: 0,
             timer: None,
             stopped: None,

@@ -531,3 +531,33 @@ fn leader_that_skips_entries_says_why() {
     );
     assert!(step.contains("hint: its entry 3 | has term 2"), "{step}");
 }
+
+#[test]
+fn steps_show_as_many_refusals_as_an_exam_counts() {
+    use raft_sim::given::{FIGURE_7, Table};
+    let exam = Table::from_address("1,1,2,2/1,1/1,1,3,3/1").unwrap();
+    for (table, leader, expected) in [
+        (exam, NodeId(3), &[2, 2, 3][..]),
+        (Table::parse(FIGURE_7).unwrap(), NodeId(1), &[1, 6, 0, 0, 5, 7]),
+    ] {
+        let mut lab = Lab::with_default_run(Speed::default());
+        lab.begin_at_table(&table);
+        lab.act(Action::Restart { node: leader });
+        assert!(lab.act(Action::TimeOut { node: leader }));
+        let mut refusers = Vec::new();
+        for _ in 0..150 {
+            lab.take_step(Direction::Forth);
+            let step = lab.shown_step().unwrap();
+            let is_refusal =
+                |record: &Record| matches!(record.what, EventKind::Node(Event::AppendRefused { .. }));
+            refusers.extend(
+                step.marks
+                    .node
+                    .filter(|_| lab.cluster().journal().since(step.event).any(is_refusal)),
+            );
+        }
+        let followers = lab.cluster().node_ids().filter(|node| *node != leader);
+        let counts = followers.map(|node| refusers.iter().filter(|other| **other == node).count());
+        assert_eq!(Vec::from_iter(counts), expected);
+    }
+}

@@ -5,7 +5,9 @@
 use super::{Step, changes, is_input, node_views};
 use crate::conditions::usual::UsualConditions;
 use raft_sim::raft::DropReason;
-use raft_sim::{Direction, Event, EventId, EventKind, MessageKind, Packet, PacketKind, Place, Record, Run};
+use raft_sim::{
+    Cluster, Direction, Event, EventId, EventKind, MessageKind, Packet, PacketKind, Place, Record, Run,
+};
 
 /// A search gives up after this many events, as it must if nothing happens any more.
 const SEARCHED_EVENTS_MAX: u64 = 16_384;
@@ -127,6 +129,7 @@ fn is_news(run: &Run, first: EventId) -> bool {
                 matches!(record.what, EventKind::Lost(..) | EventKind::Broken(_)) && !is_quiet(record)
             })
         }
+        _ if records().any(|record| is_about_repeated_refusal(cluster, record)) => false,
         _ if !records().all(is_quiet) => true,
         _ => records()
             .find(|record| sends_heartbeat(record))
@@ -140,6 +143,17 @@ fn is_news(run: &Run, first: EventId) -> bool {
                     .take_while(|record| !(sends_heartbeat(record) && record.node == round.node))
                     .all(is_quiet)
             }),
+    }
+}
+
+/// Returns `true` if a follower repeats its last refusal, or if a leader of Figure 2 ignores such a repetition.
+fn is_about_repeated_refusal(cluster: &Cluster, record: &Record) -> bool {
+    match record.what {
+        EventKind::Node(Event::MessageDropped {
+            why: DropReason::Overtaken,
+            ..
+        }) => cluster.is_figure_2_only(),
+        _ => cluster.repeats_refusal(record),
     }
 }
 

@@ -104,12 +104,19 @@ fn steps_of_figure_7_show_the_check_of_a_heartbeat_and_why_a_refusal_changes_not
         "(f) gets: AppendEntries (heartbeat) from L | term 8 | prevLogIndex 10 | prevLogTerm 6 | entries [] | leaderCommit 0",
         "(f) refuses L's heartbeat. At the previous index, 10, it has term 3, but L has term 6.",
         "L gets: (f)'s reply to AppendEntries | term 8 | success false | for prevLogIndex 10\n",
-        "This refusal is for an earlier request",
         "L learns that (c) stores entries 1 to 10. Entry 10 is from term 6, so no number of copies commits it in term 8.",
         "note: Its entries after prevLogIndex stay.",
     ] {
         assert!(all.contains(expected), "no {expected} in\n{all}");
     }
+    // *Step* passes over such a refusal, but a row of *All events* opens it.
+    let mut lab = Lab::with(with_first_node_elected(FIGURE_7), Speed::default());
+    let is_explained = (0..200).any(|_| {
+        lab.step();
+        lab.show_step();
+        text(lab.shown_step().unwrap()).contains("This refusal is for an earlier request")
+    });
+    assert!(is_explained && !all.contains("for an earlier request"));
 }
 
 #[test]
