@@ -87,7 +87,7 @@ async function played(lab: Lab, bytes: Buffer): Promise<{ width: number; height:
     if (!video) throw new Error("there is no video");
     const heard = (name: string) => new Promise((done) => video.addEventListener(name, done, { once: true }));
     const ready = heard("loadeddata");
-    video.src = URL.createObjectURL(new Blob([bytes], { type: "video/webm" }));
+    video.src = URL.createObjectURL(new Blob([bytes]));
     await ready;
     const { videoWidth: width, videoHeight: height } = video;
     const canvas = document.createElement("canvas");
@@ -134,9 +134,9 @@ test("a clip records the stage only while the simulation runs, and can be played
   await page.screenshot({ path: "results/screens/clip.png" });
   const { name, bytes } = await download(page, () => lab.command("end-clip").click());
   await expect(filming).toHaveCount(0);
-  expect(name).toMatch(/^raftarium-2a-\d+ms\.webm$/);
-  expect(bytes.subarray(0, 4).toString("hex"), "first bytes of a WebM file").toBe("1a45dfa3");
-  expect(bytes.includes("V_VP8") || bytes.includes("V_VP9"), "contains a VP8 or VP9 track").toBe(true);
+  const hasMp4 = await page.evaluate(() => MediaRecorder.isTypeSupported("video/mp4;codecs=avc1"));
+  expect(name).toMatch(hasMp4 ? /^raftarium-2a-\d+ms\.mp4$/ : /^raftarium-2a-\d+ms\.webm$/);
+  expect(bytes.includes(hasMp4 ? "avc1" : "V_VP"), "contains a track of that format").toBe(true);
   const film = await played(lab, bytes);
   expect(film.width).toBeGreaterThan(600);
   expect(film.height).toBeGreaterThan(400);

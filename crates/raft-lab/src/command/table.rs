@@ -528,7 +528,7 @@ pub const TABLE: &[Entry] = &[
         Page),
     entry(Command::SaveClip, Group::Run, "save-clip", &[],
         || (Text::new("Record a clip", "Clip aufnehmen"),
-            Text::new("Record the stage as a WebM video of up to a minute. Choose this command again to stop.", "Nimmt die Bühne bis zu einer Minute lang als WebM-Video auf. Noch einmal wählen beendet die Aufnahme.")),
+            Text::new("Record the stage as a video of up to a minute. Choose this command again to stop.", "Nimmt die Bühne bis zu einer Minute lang als Video auf. Noch einmal wählen beendet die Aufnahme.")),
         Page)
         .when(|facts| facts.can_record_clips),
     entry(Command::SaveMetrics, Group::Run, "save-figures", &[],

@@ -1,4 +1,4 @@
-//! Recording of the stage as a video clip (WebM), with the browser's `MediaRecorder`. The caller provides the
+//! Recording of the stage as a video clip, with the browser's `MediaRecorder`. The caller provides the
 //! pictures.
 //!
 //! The browser records in real time, so the recorder is paused while nothing moves.
@@ -16,7 +16,8 @@ use web_sys::{
     MediaStream, MediaStreamTrack, RecordingState,
 };
 
-const MIME_TYPE: &str = "video/webm";
+/// Each type with its extension, the best first. QuickTime opens only the first.
+const FORMATS: [(&str, &str); 2] = [("video/mp4;codecs=avc1", "mp4"), ("video/webm", "webm")];
 /// Pictures per second: enough for smooth movement, and few enough not to slow down the page.
 const FRAME_RATE: f64 = 15.0;
 /// Maximum length of a clip, in milliseconds.
@@ -41,11 +42,16 @@ pub struct Clip {
     _done: Listener<BlobEvent>,
 }
 
-/// Returns `true` if this browser can record a canvas as WebM.
+/// Returns the type and the extension of the best format that this browser records.
+pub fn format() -> Option<(&'static str, &'static str)> {
+    (FORMATS.into_iter()).find(|(mime_type, _)| MediaRecorder::is_type_supported(mime_type))
+}
+
+/// Returns `true` if this browser can record a canvas.
 pub fn is_possible() -> bool {
     let has = |target: &JsValue, name: &str| Reflect::has(target, &name.into()).unwrap_or(false);
     let can_capture = || canvas((1, 1)).is_some_and(|(canvas, _)| has(&canvas, "captureStream"));
-    has(&window(), "MediaRecorder") && MediaRecorder::is_type_supported(MIME_TYPE) && can_capture()
+    has(&window(), "MediaRecorder") && format().is_some() && can_capture()
 }
 
 impl Clip {
@@ -59,7 +65,7 @@ impl Clip {
         let (canvas, context) = canvas((width & !1, height & !1))?;
         let stream = canvas.capture_stream_with_frame_request_rate(FRAME_RATE).ok()?;
         let options = MediaRecorderOptions::new();
-        options.set_mime_type(MIME_TYPE);
+        options.set_mime_type(format()?.0);
         let recorder =
             MediaRecorder::new_with_media_stream_and_media_recorder_options(&stream, &options).ok()?;
         let listener = Listener::new(&recorder, "dataavailable", move |event: BlobEvent| {
