@@ -34,7 +34,7 @@ pub(crate) fn load(source: &str, stop: &Stop) -> Result<LoadedRecording, Error> 
     }
     let bytes = read_whole(source, stop)?;
     match Saved::read(&bytes) {
-        Ok(Saved { recording, event }) => Ok(LoadedRecording { recording, event }),
+        Ok(Saved { recording, event, .. }) => Ok(LoadedRecording { recording, event }),
         Err(_) if matches!(Opened::read(&bytes), Ok(Opened::Lesson(_))) => Err(Error::Usage(format!(
             "{source} is a lesson: use `raftarium open` to check it and show it"
         ))),
@@ -53,7 +53,7 @@ pub(crate) fn recording_or_lesson(source: &str, stop: &Stop) -> Result<Content, 
     match Opened::read(&read_whole(source, stop)?) {
         Ok(Opened::Lesson(text)) => Ok(Content::Lesson(text)),
         Ok(Opened::Recording(saved)) => {
-            let Saved { recording, event } = *saved;
+            let Saved { recording, event, .. } = *saved;
             Ok(Content::Recording(Box::new(LoadedRecording { recording, event })))
         }
         Err(error) => Err(Error::Usage(format!("{source}: {error}"))),

@@ -18,6 +18,8 @@ use crate::ui::geometry::Rect;
 use crate::ui::widgets::select_all;
 use raft_lab::Lab;
 use raft_lab::command::Command;
+use raft_lab::conditions::texts::variant as variant_name;
+use raft_lab::conditions::variant::Variant;
 use raft_lab::format::seconds;
 use raft_lab::modes::presentation::Panel;
 use raft_lab::narration::notices::Notice;
@@ -90,7 +92,10 @@ impl Export {
             Msg::ClipReady(blob) => {
                 let full = self.clip.take().is_some_and(|clip| !clip.is_empty());
                 match blob.filter(|_| full) {
-                    Some(blob) => self.download(&file_name(lab, "webm"), Some(blob), lab),
+                    Some(blob) => {
+                        let (_, extension) = clip::format().unwrap_or_default();
+                        self.download(&file_name(lab, extension), Some(blob), lab);
+                    }
                     None => lab.show_error(texts::EMPTY_CLIP),
                 }
             }
@@ -164,6 +169,8 @@ impl Export {
         let saved = Saved {
             recording: lab.recording(),
             event: lab.event(),
+            note: lab.history().note().to_owned(),
+            shows_step: lab.shown_step().is_some(),
         };
         let name = format!("raftarium-{:x}.json", saved.recording.seed);
         self.download(&name, files::blob("application/json", &saved.to_json()), lab);
@@ -262,10 +269,14 @@ pub fn clip_view(page: &Page, seconds: u64) -> Html {
 fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)> {
     let scene = Scene::of(lab, motion);
     let term = scene.nodes.iter().map(|node| node.term).max().unwrap_or(0);
+    let variant = variant_name(Variant::of(lab.cluster()));
     let sentences = [
         shown_text(".caption-says, .course-caption").unwrap_or_default(),
         shown_text(".caption-why, [data-facts]").unwrap_or_default(),
-        texts::moment(lab.cluster().seed(), &seconds(lab.now()), term),
+        format!(
+            "{} \u{b7} {variant}",
+            texts::moment(lab.cluster().seed(), &seconds(lab.now()), term)
+        ),
     ];
     let layout = stage.layout();
     let (both, board) = (layout.areas.network.and(layout.areas.board), layout.areas.board);

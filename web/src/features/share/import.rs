@@ -134,7 +134,7 @@ fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
     Ok(
         match File::read(&bytes).map_err(|error| i18n::error_text(&error))? {
             File::Lesson(text) => Request::go_to(Place::Lesson(LessonLink { text, stop: None })),
-            File::Recording(saved) => Request::OpenRun(Box::new(saved.recording), saved.event),
+            File::Recording(saved) => Request::OpenSaved(saved),
         },
     )
 }

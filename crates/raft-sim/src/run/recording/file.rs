@@ -41,12 +41,7 @@ impl Saved {
         if file.len() > Recording::BYTES_MAX {
             return Err(bytes::too_large(file).into());
         }
-        let packed = || {
-            Recording::from_bytes(file).map(|recording| Self {
-                recording,
-                event: None,
-            })
-        };
+        let packed = || Recording::from_bytes(file).map(|recording| Self::new(recording, None));
         // No text file begins with this byte, so the file can only be a packed recording.
         if file.first() == Some(&bytes::VERSION) {
             return Ok(packed()?);
@@ -69,7 +64,7 @@ impl Saved {
             return Ok(Self::from_json(&json)?);
         }
         match Link::from_text(text) {
-            Some(Ok(Link { recording, event })) => Ok(Self { recording, event }),
+            Some(Ok(Link { recording, event })) => Ok(Self::new(recording, event)),
             Some(Err(error)) => Err(FileError::Link(error)),
             None => Err(FileError::Other {
                 begins: first.trim().chars().take(QUOTED_CHARS_MAX).collect(),

@@ -4,6 +4,7 @@
 use super::{Recording, ReplayError, Stamp, Stamped, malformed};
 use crate::fingerprint::{Fingerprint, hex};
 use crate::id::EventId;
+use crate::run::link::Link;
 use crate::settings::Settings;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize, Serializer};
@@ -16,6 +17,10 @@ pub struct Saved {
     pub recording: Recording,
     /// The journal number of the event to show, or `None` if the file does not contain one.
     pub event: Option<EventId>,
+    /// A note for the reader, of at most [`Link::NOTE_MAX`] characters. It may be empty.
+    pub note: String,
+    /// Whether the page shows the event as a step.
+    pub shows_step: bool,
 }
 
 /// Fields of the JSON text, in this order.
@@ -34,6 +39,10 @@ struct RecordingJson<'a> {
     fingerprint: Fingerprint,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     event: Option<EventId>,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    note: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    step: bool,
 }
 
 const fn no_fingerprint() -> Fingerprint {
@@ -41,6 +50,17 @@ const fn no_fingerprint() -> Fingerprint {
 }
 
 impl Saved {
+    /// Has no note and no step.
+    #[must_use]
+    pub const fn new(recording: Recording, event: Option<EventId>) -> Self {
+        Self {
+            recording,
+            event,
+            note: String::new(),
+            shows_step: false,
+        }
+    }
+
     /// Reads a recording from JSON.
     ///
     /// # Errors
@@ -94,16 +114,29 @@ impl Saved {
             fingerprint: written.fingerprint,
         };
         recording.validate()?;
+        if written.note.chars().count() > Link::NOTE_MAX {
+            return Err(malformed(format!(
+                "its note has more than {} characters",
+                Link::NOTE_MAX
+            )));
+        }
         Ok(Self {
             recording,
             event: written.event,
+            note: written.note,
+            shows_step: written.step,
         })
     }
 
     /// Returns the run and its event as JSON.
     #[must_use]
     pub fn to_json(&self) -> String {
-        serde_json::to_string_pretty(&RecordingJson::of(&self.recording, self.event)).unwrap_or_default()
+        let json = RecordingJson {
+            note: self.note.clone(),
+            step: self.shows_step,
+            ..RecordingJson::of(&self.recording, self.event)
+        };
+        serde_json::to_string_pretty(&json).unwrap_or_default()
     }
 }
 
@@ -118,6 +151,8 @@ impl<'a> RecordingJson<'a> {
             end: recording.end,
             fingerprint: recording.fingerprint,
             event,
+            note: String::new(),
+            step: false,
         }
     }
 }
@@ -139,6 +174,8 @@ mod tests {
         let saved = Saved {
             recording: recording.clone(),
             event: Some(EventId(17)),
+            note: "Look at \"B\".".to_owned(),
+            shows_step: true,
         };
         let text = saved.to_json();
         assert_eq!(Saved::from_json(&text).unwrap(), saved);
