@@ -3,6 +3,7 @@
 //! chapter once to check it.
 
 use crate::chapter::Chapter;
+use crate::decision::StepChoice;
 use crate::faults::{Fault, Faults};
 use crate::guide::{Guide, GuideError, Progress};
 use crate::look::Look;
@@ -105,6 +106,15 @@ fn finish(guide: &mut Guide, run: &mut Run, checks_claims: bool) -> Result<(), F
     let ended = guide.skip_with(run, &mut check);
     false_claim.map_or(Ok(()), Err)?;
     ended.map_err(|error| fault(error.to_string()))?;
+    let names_step = matches!(
+        guide.stop().step,
+        StepChoice::Named(_) | StepChoice::NamedWithCause(_)
+    );
+    if checks_claims && names_step && guide.decision(run).is_none() {
+        return Err(fault(format!(
+            "stop \"{name}\" names a `step` that no node has taken by its end"
+        )));
+    }
     let always_missing = self::missing_nodes(guide, run)
         .into_iter()
         .find(|node_ref| missing_nodes.contains(node_ref));

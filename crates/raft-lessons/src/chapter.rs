@@ -3,6 +3,7 @@
 use crate::action::LessonAction;
 use crate::board::{Detail, Note};
 use crate::condition::Condition;
+use crate::decision::StepChoice;
 use crate::look::Look;
 use crate::node_ref::NodeRef;
 use crate::sign::Sign;
@@ -58,6 +59,7 @@ pub struct Stop {
     pub actions: Vec<LessonAction>,
     /// The condition that completes this tour stop. Without one, the simulation is paused while people read.
     pub wait: Option<Condition>,
+    pub(crate) step: StepChoice,
     /// The text that replaces `caption` once the `wait` condition is true.
     pub done: Option<Caption>,
     /// The parts of the stage to highlight. If there are any, all other parts fade.
@@ -252,31 +254,45 @@ impl Caption {
     /// `[@x=5]`.
     #[must_use]
     pub fn pieces_and_nouns(&self, language: Language) -> Vec<(Piece<'_>, bool)> {
-        let mut pieces = Vec::new();
-        let mut rest = self.written(language);
-        while let Some((before, marked)) = rest.split_once('[') {
-            let Some((inside, after)) = marked.split_once(']') else {
-                break;
-            };
-            if !before.is_empty() {
-                pieces.push((Piece::Plain(before), false));
+        let text = self.written(language);
+        let (mut pieces, mut plain_from, mut from) = (Vec::new(), 0, 0);
+        while let Some(open) = text[from..].find('[').map(|found| from + found) {
+            let (before, after) = (&text[plain_from..open], &text[open + 1..]);
+            from = open + 1;
+            if after.starts_with('[') {
+                pieces.push((Piece::Plain(&text[plain_from..from]), false));
+                from += 1;
+                plain_from = from;
+                continue;
             }
+            let Some((inside, _)) = after.split_once(']') else {
+                continue;
+            };
             let (shown, word) = inside.split_once('|').unwrap_or((inside, inside));
-            pieces.push(
-                match inside
-                    .strip_prefix('@')
-                    .filter(|noun| !noun.is_empty() && shown == inside)
-                {
-                    Some(noun) => (Piece::Plain(noun), true),
-                    None => (Piece::Word { shown, word }, false),
-                },
-            );
-            rest = after;
+            let noun = (inside.strip_prefix('@')).filter(|noun| !noun.is_empty() && shown == inside);
+            // As in `nextIndex[B]` and `log[i][j]`.
+            let is_subscript = before.ends_with(|last: char| last.is_alphanumeric() || last == ']');
+            if is_subscript && noun.is_none() && shown == inside {
+                continue;
+            }
+            pieces.extend((!before.is_empty()).then_some((Piece::Plain(before), false)));
+            pieces.push(noun.map_or((Piece::Word { shown, word }, false), |noun| {
+                (Piece::Plain(noun), true)
+            }));
+            from += inside.len() + 1;
+            plain_from = from;
         }
-        if !rest.is_empty() {
-            pieces.push((Piece::Plain(rest), false));
-        }
+        pieces.extend((plain_from < text.len()).then(|| (Piece::Plain(&text[plain_from..]), false)));
         pieces
+    }
+
+    /// Returns what a lesson must write to show this text as it is.
+    #[must_use]
+    pub fn escaped(text: &str) -> String {
+        match Self::english(text).plain(Language::English) == text {
+            true => text.to_owned(),
+            false => text.replace('[', "[["),
+        }
     }
 
     /// Returns the text without glossary marks.
@@ -329,6 +345,23 @@ mod tests {
         let nouns = Vec::from_iter(pieces.into_iter().filter(|(_, is_noun)| *is_noun));
         assert_eq!(nouns, [(Piece::Plain("A"), true)]);
         assert_eq!(caption.plain(Language::English), "A node, A, is @home.");
+    }
+
+    #[test]
+    fn subscript_is_plain_text() {
+        for text in [
+            "Watch nextIndex[B] fall",
+            "matchIndex[]",
+            "log[index].term",
+            "log[nextIndex[B]]",
+        ] {
+            assert_eq!(
+                Caption::english(text).pieces(Language::English),
+                [Piece::Plain(text)]
+            );
+        }
+        let marked = Caption::english("re[elected|election] [[term] [term][vote]");
+        assert_eq!(marked.plain(Language::English), "reelected [term] termvote");
     }
 
     #[test]

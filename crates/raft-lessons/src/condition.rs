@@ -41,6 +41,8 @@ pub enum ConditionPart {
     Situation(Goal),
     /// This much time has passed after `since` (see [`Condition::is_met`]).
     Passed(Micros),
+    /// The run has reached this instant.
+    RunTime(Instant),
     /// A node has this role. Stopped nodes have no role.
     Plays(NodeRef, Role),
     /// A node is in this state: running, paused or stopped.
@@ -111,13 +113,14 @@ impl Condition {
         }
     }
 
-    /// Returns the time that must pass at least.
-    pub(crate) fn duration(&self) -> Option<Micros> {
-        let spans = self.parts.iter().filter_map(|part| match part {
-            ConditionPart::Passed(span) => Some(*span),
+    /// Returns the instant before which it cannot be true, if it counts from `since`.
+    pub(crate) fn due(&self, since: Instant) -> Option<Instant> {
+        let instants = self.parts.iter().filter_map(|part| match part {
+            ConditionPart::Passed(span) => Some(since.plus(*span)),
+            ConditionPart::RunTime(at) => Some(*at),
             _ => None,
         });
-        spans.max()
+        instants.max()
     }
 
     /// Returns the parts, which must all be true.
@@ -139,6 +142,7 @@ impl ConditionPart {
             Self::Event(event) => cluster.journal().end().0 > *event,
             Self::Situation(goal) => goal.met(cluster, since.0).is_some(),
             Self::Passed(span) => cluster.now() >= since.1.plus(*span),
+            Self::RunTime(at) => cluster.now() >= *at,
             Self::Plays(node_ref, role) => find(node_ref).is_some_and(|node| has_role(cluster, node, *role)),
             Self::Is(node_ref, running) => {
                 find(node_ref).and_then(|node| cluster.running(node)) == Some(*running)

@@ -8,7 +8,7 @@
 use crate::action::LessonAction;
 use crate::chapter::{Chapter, Stop};
 use crate::chapter::{Claim, Preparation};
-use crate::condition::Condition;
+use crate::condition::{Condition, ConditionPart};
 use crate::event::LessonEvent;
 use crate::node_ref::{NoSuchNode, NodeNames};
 use crate::start::chapter_run;
@@ -18,6 +18,9 @@ use raft_sim::{ActError, Action, EventId, Instant, Micros, Observed, Place, Reco
 pub(crate) const WAIT_TIME_MAX: Micros = Micros::from_millis(30_000);
 /// [`Guide::skip`] also reports an error if the tour stop does not end within this number of events.
 const WAIT_EVENTS_MAX: u64 = 400_000;
+
+/// A `prepare` skips through a recording up to this event.
+const RECORDED_EVENTS_MAX: u64 = 10_000_000;
 
 /// Plays a chapter and stores the position in it.
 #[derive(Clone, Debug)]
@@ -131,16 +134,9 @@ impl Guide {
             .unwrap_or_default()
     }
 
-    /// Returns the place since which the run has played in sight, without a preparation or an action of the chapter,
-    /// and the place at which the current tour stop has begun to play.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn watched_places(&self) -> Option<(Place, Place)> {
-        let so_far = self.started.get(..=self.current)?;
-        let has_jumped =
-            |stop: &&StartedStop| stop.before != stop.after_actions || stop.replaced_run.is_some();
-        let first = so_far.iter().rfind(has_jumped).or(so_far.first())?;
-        Some((first.after_actions, so_far.last()?.after_actions))
+    /// Returns the first event that counts for the condition of the current tour stop.
+    pub(crate) fn first_event(&self) -> Option<EventId> {
+        Some(self.current_stop()?.since.0)
     }
 
     /// Returns the state of the current tour stop.
@@ -474,6 +470,11 @@ impl Guide {
                     since = now;
                 }
                 Preparation::Wait(until) => {
+                    if let [ConditionPart::RunTime(at)] = until.parts[..]
+                        && at <= run.end()
+                    {
+                        run.advance_within(at, RECORDED_EVENTS_MAX.saturating_sub(run.place().events));
+                    }
                     while !until.is_met(run.cluster(), since, names) {
                         if run.cluster().now() > limit
                             || events.next().is_none()
@@ -548,7 +549,7 @@ fn event_and_time(run: &Run) -> (EventId, Instant) {
 
 /// Returns the time at which the `passed` of a condition becomes true, if that is before the next event.
 fn due(run: &Run, until: &Condition, since: Instant) -> Option<Instant> {
-    let due = since.plus(until.duration()?);
+    let due = until.due(since)?;
     (run.cluster().now() < due && run.next_at().is_none_or(|next| due < next)).then_some(due)
 }
 

@@ -24,6 +24,7 @@ pub(crate) use lines::file_kind;
 
 use crate::chapter::{Caption, Chapter, Exercise, Prediction, Stop};
 use crate::condition::Condition;
+use crate::decision::StepChoice;
 use crate::faults::{Fault, Faults};
 use crate::glossary;
 use crate::node_ref::NodeRef;
@@ -35,9 +36,9 @@ use words::Words;
 
 const CHAPTER_BYTES_MAX: usize = 64 * 1024;
 
-const STOP_KEYS: [&str; 23] = [
+const STOP_KEYS: [&str; 24] = [
     "say", "call", "do", "wait", "done", "look", "zoom", "loop", "speed", "ask", "answer", "try", "until",
-    "hint", "show", "note", "draw", "hide", "reveal", "prepare", "always", "finally", "faq",
+    "hint", "show", "note", "draw", "hide", "reveal", "prepare", "always", "finally", "faq", "step",
 ];
 
 impl Chapter {
@@ -140,7 +141,7 @@ impl Reader {
             line: first.number,
             ..Stop::default()
         };
-        let mut exercise = Draft::default();
+        let (mut exercise, mut step) = (Draft::default(), None);
         let mut answers: Vec<(Caption, Option<Condition>)> = Vec::new();
         let mut question: Option<(Caption, usize)> = None;
         for line in lines {
@@ -166,6 +167,11 @@ impl Reader {
                     );
                 }
                 "wait" => stop.wait = self.condition(number, text, nodes),
+                "step" if step.is_some() => self.fault(number, "a stop has one `step`"),
+                "step" => match condition::step(text, &self.called, nodes) {
+                    Ok(choice) => step = Some(choice),
+                    Err(what) => self.fault(number, what),
+                },
                 "until" => exercise.until = self.condition(number, text, nodes).map(|until| (until, number)),
                 "look" | "zoom" => {
                     let mut words = Words::new(text, &self.called, nodes);
@@ -241,6 +247,9 @@ impl Reader {
         stop.hidden.clone_from(&self.hidden);
         stop.predict = self.prediction(question, answers);
         stop.exercise = self.exercise(exercise, first.number);
+        let until = stop.exercise.as_ref().map(|exercise| &exercise.until);
+        let awaited = until.or(stop.wait.as_ref()).cloned().map(StepChoice::Awaited);
+        stop.step = step.or(awaited).unwrap_or_default();
         if stop.exercise.is_some() && stop.wait.is_some() {
             self.fault(
                 first.number,

@@ -1,12 +1,12 @@
 //! A chapter of the tour, or a user's own: one sentence for each step. The code calls a step a `stop`, like the files.
 
-pub mod decision;
 mod step_pace;
+#[cfg(test)]
+mod step_tests;
 pub mod tour;
 
 use crate::history::branches::switch::Acted;
 use crate::i18n::language;
-use crate::modes::chapter::decision::Decision;
 use crate::modes::chapter::step_pace::StepPace;
 use crate::modes::drawing::Drawing;
 use crate::modes::focus::Focus;
@@ -17,7 +17,7 @@ use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::texts;
-use raft_lessons::{Chapter, Guide, GuideError, LessonAction, Progress};
+use raft_lessons::{Chapter, Decision, Guide, GuideError, LessonAction, Progress};
 use raft_sim::{Action, Cluster, Run};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,7 +83,7 @@ impl OpenChapter {
     pub(super) fn follow(&mut self, run: &Run) {
         let state = Some((self.guide.current(), self.guide.progress(), run.actions().len()));
         if std::mem::replace(&mut self.decided_for, state) != state {
-            self.decision = decision::of_stop(&self.guide, run);
+            self.decision = self.guide.decision(run);
         }
     }
 

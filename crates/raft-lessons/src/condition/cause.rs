@@ -22,11 +22,17 @@ pub(crate) struct EventPattern {
 impl Because {
     /// Only the effect must have happened after `since`. Of several effects, the first one counts.
     pub(crate) fn is_met(&self, cluster: &Cluster, since: EventId, names: &NodeNames) -> bool {
-        let journal = cluster.journal();
         let is_effect = |record: &&Record| self.effect.matches(record, cluster, names);
-        let Some(effect) = journal.since(since).find(is_effect) else {
+        let effect = cluster.journal().since(since).find(is_effect);
+        effect.is_some_and(|effect| self.explains(effect, cluster, names))
+    }
+
+    /// Returns `true` if this record is the effect, and the cause has led to it.
+    pub(crate) fn explains(&self, effect: &Record, cluster: &Cluster, names: &NodeNames) -> bool {
+        if !self.effect.matches(effect, cluster, names) {
             return false;
-        };
+        }
+        let journal = cluster.journal();
         let chain = causal_chain(cluster, effect);
         // The journal's causes are the inputs of nodes. A node's decision is not on the chain, but its input is.
         let has_led_to_effect = |record: &Record| match record.what {
@@ -41,7 +47,7 @@ impl Because {
 }
 
 impl EventPattern {
-    fn matches(&self, record: &Record, cluster: &Cluster, names: &NodeNames) -> bool {
+    pub(crate) fn matches(&self, record: &Record, cluster: &Cluster, names: &NodeNames) -> bool {
         let node = super::at(&record.what, record.node);
         let is_there = |who| names.find(who, cluster).is_ok_and(|who| node == Some(who));
         EVENTS[self.what].matches(record) && self.who.as_ref().is_none_or(is_there)

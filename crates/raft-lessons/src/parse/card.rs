@@ -7,6 +7,7 @@ use crate::board::Note;
 use crate::card::script::{Script, ScriptLine};
 use crate::card::{Card, DisabledRule};
 use crate::chapter::{Caption, Chapter};
+use crate::decision::StepChoice;
 use crate::faults::{Fault, Faults};
 use crate::sign::Sign;
 use raft_sim::Invariant;
@@ -54,6 +55,11 @@ impl Reader {
         for line in lines {
             if let Err(what) = draft.take(line, &chapter) {
                 self.fault(line.number, what);
+            }
+        }
+        for (stop, script) in chapter.stops.iter_mut().zip(&draft.steps) {
+            if let (StepChoice::None, Some((_, ScriptLine::Wait(last)))) = (&stop.step, script.last()) {
+                stop.step = StepChoice::Awaited(last.clone());
             }
         }
         let bet = chapter.stops.iter().rposition(|stop| stop.predict.is_some());

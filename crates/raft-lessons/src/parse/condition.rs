@@ -4,14 +4,17 @@ use super::words::{Words, unknown_node};
 use super::{node_state, suggest};
 use crate::condition::cause::{Because, EventPattern};
 use crate::condition::{Condition, ConditionPart, Membership};
+use crate::decision::StepChoice;
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::NodeRef;
 use raft_sim::goal::Goal;
-use raft_sim::{Invariant, Role, Running};
+use raft_sim::{Instant, Invariant, Role, Running};
+
+const RUN_SECONDS_MAX: u64 = 1_000_000;
 
 /// The first words of the conditions about the whole cluster. The error for an unknown condition uses them to
 /// suggest a correction.
-const CLUSTER_CONDITIONS: [&str; 15] = [
+const CLUSTER_CONDITIONS: [&str; 16] = [
     "one leader",
     "no leader",
     "two leaders",
@@ -19,6 +22,7 @@ const CLUSTER_CONDITIONS: [&str; 15] = [
     "joint",
     "term",
     "passed",
+    "run time",
     "event",
     "client waits",
     "client is done",
@@ -55,6 +59,7 @@ pub(super) fn read(text: &str, node_names: &[String], nodes: u32) -> Result<Cond
             ConditionPart::Happened { .. }
                 | ConditionPart::Situation(_)
                 | ConditionPart::Passed(_)
+                | ConditionPart::RunTime(_)
                 | ConditionPart::Event(_)
         )
     };
@@ -94,6 +99,20 @@ pub(super) fn read_claim(text: &str, node_names: &[String], nodes: u32) -> Resul
             .collect::<Result<_, _>>()?,
         written: text.to_owned(),
     })
+}
+
+/// Parses a `step` line.
+pub(super) fn step(text: &str, node_names: &[String], nodes: u32) -> Result<StepChoice, String> {
+    match &read_claim(text, node_names, nodes)?.parts[..] {
+        [ConditionPart::Happened { who, what, times: 1 }] => Ok(StepChoice::Named(EventPattern {
+            who: who.clone(),
+            what: *what,
+        })),
+        [ConditionPart::Because(because)] => Ok(StepChoice::NamedWithCause(because.clone())),
+        _ => Err(format!(
+            "`step` names one event of a node, and \"{text}\" is not one: `step: B refuses a vote`"
+        )),
+    }
 }
 
 /// Parses one side of `because`.
@@ -138,6 +157,8 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
         ConditionPart::TermAtLeast(words.number().ok_or("`term` needs a number: `term 3`")?)
     } else if words.take("passed") {
         ConditionPart::Passed(words.duration()?)
+    } else if words.take("run time") {
+        ConditionPart::RunTime(Instant::ZERO.plus(words.duration_up_to(RUN_SECONDS_MAX)?))
     } else if words.take("event") {
         ConditionPart::Event(words.number().ok_or("`event` needs a number: `event 120`")?)
     } else if words.take("client waits") {

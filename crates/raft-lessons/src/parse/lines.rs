@@ -90,6 +90,7 @@ const KEYWORDS: &[&str] = &[
     "always",
     "finally",
     "faq",
+    "step",
     "ask",
     "answer",
     "try",

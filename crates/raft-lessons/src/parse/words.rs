@@ -97,19 +97,23 @@ impl<'a> Words<'a> {
 
     /// Reads a duration in whole milliseconds or seconds: `20ms`, `2s`.
     pub(super) fn duration(&mut self) -> Result<Micros, String> {
+        self.duration_up_to(600)
+    }
+
+    pub(super) fn duration_up_to(&mut self, seconds_max: u64) -> Result<Micros, String> {
         let word = self.next();
         let read = |number: &str, unit: u64| number.parse::<u64>().ok()?.checked_mul(unit);
         let millis = match word.strip_suffix("ms") {
             Some(number) => read(number, 1),
             None => word.strip_suffix('s').and_then(|number| read(number, 1_000)),
         };
-        match millis.filter(|millis| *millis <= 600_000) {
+        match millis.filter(|millis| *millis <= seconds_max * 1_000) {
             Some(millis) => {
                 self.at += 1;
                 Ok(Micros::from_millis(millis))
             }
             None => Err(format!(
-                "\"{word}\" is not a duration: write `20ms` or `2s`, at most `600s`"
+                "\"{word}\" is not a duration: write `20ms` or `2s`, at most `{seconds_max}s`"
             )),
         }
     }

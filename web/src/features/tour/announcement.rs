@@ -32,6 +32,8 @@ pub fn announcement(lab: &Lab, at: &LessonPosition) -> Option<String> {
         );
     } else if exercise.is_some() && (is_done || at.showing) {
         parts.push(if is_done { words::DONE } else { words::SHOWING }.into());
+    } else if at.lacks_majority {
+        parts.push(words::NO_MAJORITY.into());
     } else if at.is_hint_shown {
         parts.extend(
             exercise

@@ -14,9 +14,9 @@ use crate::ui::translation::translatable;
 use raft_lab::LessonPosition;
 use raft_lab::command::Command;
 use raft_lab::conditions::rule::Rule;
-use raft_lab::modes::chapter::decision::Decision;
 use raft_lab::modes::chapter::{solution, tour};
 use raft_lab::story::caption::Remedy;
+use raft_lessons::Decision;
 use raft_lessons::{Card, Exercise, Guide, Prediction, Progress};
 use raft_sim::raft::Step;
 use raft_sim::{Action, Cluster, NodeId, node_name};
@@ -182,7 +182,10 @@ fn main_button(
 
 fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress: &Callback<Press>) -> Html {
     let done = at.progress == Progress::Done;
-    let hint = exercise.hint.as_ref().filter(|_| !done && !at.showing);
+    let hint = exercise
+        .hint
+        .as_ref()
+        .filter(|_| !done && !at.showing && !at.lacks_majority);
     html! {
         <div class="course-task">
             <p>{ rich_text(&exercise.task, onpress) }
@@ -190,6 +193,7 @@ fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress:
                 if done { <b>{ words::DONE.now() }</b> } else if at.showing { <b data-showing="">{ words::SHOWING.now() }</b> } else { { tools } }
                 if hint.is_some() && !at.is_hint_shown { { " " }{ button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) } }
             </p>
+            if at.lacks_majority { <p class="quiet" data-no-majority="">{ words::NO_MAJORITY.now() }</p> }
             { for hint.filter(|_| at.is_hint_shown).map(|hint| html! { <p class="quiet">{ rich_text(hint, onpress) }</p> }) }
         </div>
     }

@@ -9,11 +9,13 @@ use crate::ui::cards_page::CardsPage;
 use crate::ui::link::on_plain_click;
 use raft_lab::modes::chapter::tour::{self, TOUR};
 use raft_lab::modes::place::{Place, Step};
+use raft_lab::visit::{Visit, has_finished};
 use raft_lessons::CORE_CHAPTERS;
 use yew::prelude::*;
 
-/// Lists all chapters. `last_visited` contains the indices of the last visited chapter and step.
-pub(crate) fn chapters(page: &Page, last_visited: Option<(usize, usize)>, onpress: &Callback<Press>) -> Html {
+/// Lists all chapters, and marks how far the visitor has read them.
+pub(crate) fn chapters(page: &Page, visit: &Visit, onpress: &Callback<Press>) -> Html {
+    let last_visited = visit.last_step();
     let (here, onclose) = (page.lab.is_in_chapter(), page.onleave());
     let continue_button = last_visited.filter(|_| !here).and_then(|(number, stop)| {
         let chapter = tour::chapter(number)?;
@@ -35,7 +37,12 @@ pub(crate) fn chapters(page: &Page, last_visited: Option<(usize, usize)>, onpres
         let stop = last_visited
             .filter(|(last, _)| *last == number)
             .map(|(_, stop)| stop);
-        let past = stop.map_or(0, |stop| stop + 1);
+        let is_finished = has_finished(&chapter.name, &*visit.host());
+        let past = if is_finished {
+            chapter.stops.len()
+        } else {
+            stop.map_or(0, |stop| stop + 1)
+        };
         let place = Place::Chapter(Step {
             lesson: chapter.name.clone(),
             stop: None,
@@ -44,7 +51,7 @@ pub(crate) fn chapters(page: &Page, last_visited: Option<(usize, usize)>, onpres
             <li>
                 <a class="chapter-card" href={page.address_of.emit(place.into())} data-chapter={chapter.name.clone()} aria-current={stop.map(|_| "step")}
                    onclick={on_plain_click(onpress.reform(move |_| Press::Chapter(number, 0)))}>
-                    <span class="chapter-number">{ number + 1 }</span>
+                    <span class="chapter-number">{ number + 1 }if is_finished { <i data-finished="">{ words::FINISHED.now() }</i> }</span>
                     <b>{ chapter.title.plain(language()) }</b>
                     <span class="quiet">{ chapter.summary.plain(language()) }</span>
                     { bars(chapter.stops.len(), past) }

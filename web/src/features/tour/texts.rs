@@ -2,8 +2,8 @@
 
 use crate::i18n::Text;
 pub use crate::i18n::{AGAIN, BACK, CONTINUE};
-use raft_lab::modes::chapter::decision::{Decision, Kind};
 use raft_lab::say;
+use raft_lessons::{Decision, DecisionKind as Kind};
 
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");
@@ -41,6 +41,11 @@ pub const EXTRAS_HELP: Text = Text::new(
     "Disks, pre-vote, members, snapshots, reads, sessions, figure 7 and partial failures, in any order.",
     "Platten, Vorabstimmung, Mitglieder, Snapshots, Lesen, Sitzungen, Abbildung 7 und Teilausfälle, in beliebiger Folge.",
 );
+pub const FINISHED: Text = Text::new(" \u{2713} finished", " \u{2713} gelesen");
+pub const NO_MAJORITY: Text = Text::new(
+    "Too few nodes run for a majority. Click a stopped one to restart it.",
+    "Für eine Mehrheit laufen zu wenige Knoten. Ein Klick startet einen gestoppten neu.",
+);
 pub const GLOSSARY: Text = Text::new("Glossary", "Glossar");
 pub const GLOSSARY_SOURCES: Text = Text::new(
     "\u{a7} is a section of the Raft paper; the dissertation is Diego Ongaro's.",
@@ -57,17 +62,19 @@ pub const LESSON_ERRORS_HELP: Text = Text::new(
 
 pub fn decision(decision: Decision) -> String {
     let verb = match decision.kind {
-        Kind::Wins => Text::new("wins", "gewinnt"),
-        Kind::StepsDown => Text::new("steps down", "tritt zurück"),
-        Kind::Votes => Text::new("votes", "stimmt zu"),
-        Kind::RefusesVote | Kind::RefusesEntries => Text::new("refuses", "lehnt ab"),
-        Kind::SendsSnapshot => Text::new("sends", "sendet"),
-        Kind::AdoptsTerm => Text::new("follows", "folgt"),
-        Kind::NotesMatch => Text::new("counts", "zählt"),
-        Kind::Retries => Text::new("retries", "wiederholt"),
-        Kind::Deletes => Text::new("deletes", "löscht"),
-        Kind::Commits | Kind::FollowsCommit => Text::new("commits", "committet"),
-        Kind::HoldsBack => Text::new("waits", "wartet"),
+        Some(Kind::Wins) => Text::new("wins", "gewinnt"),
+        Some(Kind::StepsDown) => Text::new("steps down", "tritt zurück"),
+        Some(Kind::Votes) => Text::new("votes", "stimmt zu"),
+        Some(Kind::Refuses) => Text::new("refuses", "lehnt ab"),
+        Some(Kind::SendsSnapshot) => Text::new("sends", "sendet"),
+        Some(Kind::AdoptsTerm) => Text::new("follows", "folgt"),
+        Some(Kind::Counts) => Text::new("counts", "zählt"),
+        Some(Kind::Retries) => Text::new("retries", "wiederholt"),
+        Some(Kind::Deletes) => Text::new("deletes", "löscht"),
+        Some(Kind::Commits) => Text::new("commits", "committet"),
+        Some(Kind::HoldsBack) => Text::new("waits", "wartet"),
+        Some(Kind::Ignores) => Text::new("ignores", "ignoriert"),
+        None => Text::new("acts", "handelt"),
     };
     format!("{} {}", raft_sim::node_name(decision.node), verb.now())
 }
