@@ -4,7 +4,8 @@
 //! The text contains the branches as recordings. Invalid text is ignored.
 
 use crate::conditions::variant::{Variant, without_choice};
-use crate::history::branches::{Branch, BranchId, Branches, Kind};
+use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch};
+use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
 use crate::playback::clock::Speed;
 use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
@@ -18,6 +19,8 @@ const KEEPS_RULES: &str = "\nkeeps-rules";
 const PREFERS: &str = "\nprefers ";
 /// A line after that, if the page keeps failing.
 pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
+/// Begins the line of a moment, which follows that of its branch.
+const MOMENT: &str = "m ";
 /// Maximum total length of all saved recordings, in characters.
 pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -55,6 +58,7 @@ pub struct SavedBranch {
     /// Index of the parent branch, and the point where this branch split off.
     pub parent: Option<(usize, Stamp)>,
     pub recording: Recording,
+    moments: Vec<Moment>,
 }
 
 /// Writes the lab as text: the current branch, and as many of the most recently shown others as fit. Returns `None` if
@@ -103,6 +107,9 @@ pub(crate) fn write(
         );
         let name = branch.custom_name.as_deref().unwrap_or_default();
         text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
+        for Moment { event, at, says } in &branch.moments {
+            text.push_str(&format!("\n{MOMENT}{} {} {says}", event.0, at.0));
+        }
     }
     if let Some(variant) = history.preferred_variant {
         text.extend([PREFERS, variant.name()]);
@@ -134,7 +141,13 @@ impl SavedRun {
                 let position = *positions.get(parent)?;
                 Some((BranchId(position?), at))
             });
-            restored.push((branch.kind, branch.custom_name, parent, run));
+            restored.push(RestoredBranch {
+                kind: branch.kind,
+                custom_name: branch.custom_name,
+                parent,
+                moments: branch.moments,
+                run,
+            });
         }
         parts.history.replace_all(run, Branches::restore(restored));
         parts.history.keeps_rules = self.keeps_rules;
@@ -167,10 +180,14 @@ impl SavedRun {
         let speed = Speed::parse(head.next()?).ok()?;
         let current = head.next()?.parse().ok()?;
         let address = head.next().unwrap_or_default().to_owned();
-        let branches: Vec<SavedBranch> = lines
-            .take(2 * crate::history::branches::BRANCHES_MAX)
-            .map(branch)
-            .collect::<Option<_>>()?;
+        let mut branches: Vec<SavedBranch> = Vec::new();
+        for line in lines {
+            match line.strip_prefix(MOMENT) {
+                Some(line) => branches.last_mut()?.moments.push(moment(line)?),
+                None if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
+                None => branches.push(branch(line)?),
+            }
+        }
         branches.get(current)?;
         Some(Self {
             started_at,
@@ -219,6 +236,16 @@ fn branch(line: &str) -> Option<SavedBranch> {
         custom_name,
         parent,
         recording,
+        moments: Vec::new(),
+    })
+}
+
+fn moment(line: &str) -> Option<Moment> {
+    let mut parts = line.splitn(3, ' ');
+    Some(Moment {
+        event: EventId(parts.next()?.parse().ok()?),
+        at: Instant(parts.next()?.parse().ok()?),
+        says: Some(on_one_line(parts.next()?)).filter(|says| !says.is_empty())?,
     })
 }
 

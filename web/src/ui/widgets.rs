@@ -110,6 +110,9 @@ pub struct TextFieldProps {
     pub placeholder: Option<AttrValue>,
     #[prop_or_default]
     pub max_length: Option<usize>,
+    /// Returns what to say below the field about its text, while the user types.
+    #[prop_or_default]
+    pub remark: Option<Callback<String, Option<String>>>,
     /// Called when the user presses Enter or leaves the field.
     pub onchange: Callback<String>,
 }
@@ -118,11 +121,16 @@ pub struct TextFieldProps {
 #[component]
 pub fn TextField(props: &TextFieldProps) -> Html {
     let draft = use_draft(props.value.clone(), props.onchange.clone());
-    html! {
+    let remark = props
+        .remark
+        .as_ref()
+        .map(|remark| remark.emit(draft.shown.clone()));
+    html! { <>
         <input class="field" type="text" data-field={props.name} value={draft.shown} aria-label={props.label.clone()}
                placeholder={props.placeholder.clone()} maxlength={props.max_length.map(|max| max.to_string())}
                oninput={draft.oninput} onchange={draft.commit.reform(|_: Event| ())} />
-    }
+        if let Some(remark) = remark { <p class="field-remark" role="status">{ for remark }</p> }
+    </> }
 }
 
 /// The state of an input whose value takes effect only when the user has finished editing.

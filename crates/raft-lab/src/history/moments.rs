@@ -1,174 +1,137 @@
-//! Moments that the user saves in a run, each with a sentence that describes it. Together they form a lesson.
-//!
-//! This module also stores the user's note, which is added to links to the run.
+//! Moments that the user keeps in a run, each with a sentence. Together they form a lesson.
+
+#[cfg(test)]
+mod tests;
 
 use crate::history::History;
-use crate::history::branches::BranchId;
-use raft_lessons::{Caption, Chapter};
-use raft_sim::link::{Link, LinkError};
+use crate::i18n::{self, Text};
+use raft_lessons::{Caption, Chapter, Lesson};
+use raft_sim::link::Link;
 use raft_sim::{EventId, Instant};
 
-/// A moment saved by the user.
+/// The text of a moment is kept up to this length.
+pub const TEXT_CHARS_MAX: usize = 1_000;
+/// A stop plays at most this much simulated time before its moment.
+const PLAYED_MILLIS_MAX: u64 = 2_000;
+/// A stop plays about this long, unless that is slower than the speed of a lesson.
+const STOP_WALL_MILLIS: u64 = 10_000;
+const SLOWNESS_MAX: u64 = 50;
+
+const TITLE: Text = Text::new("Moments of a run", "Momente eines Laufs");
+const SUMMARY: Text = Text::new(
+    "You have seen what happened in this run.",
+    "Du hast gesehen, was in diesem Lauf geschah.",
+);
+const WATCH: Text = Text::new("Watch what happens.", "Sieh zu, was geschieht.");
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
+    /// The latest event so far.
     pub event: EventId,
     pub at: Instant,
-    /// Sentence shown at this moment.
+    /// On one line, and not empty.
     pub says: String,
 }
 
-/// Texts written by the user about a run.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct RunAnnotations {
-    /// Note for people who open a link to the run.
-    note: String,
-    moments: Vec<Moment>,
-    /// Branch and seed of the run to which the moments belong.
-    run: Option<(BranchId, u64)>,
+/// Returns the number of words at the end of a text that a lesson has no room for.
+pub fn excess_words(text: &str) -> usize {
+    text.split_whitespace().count().saturating_sub(Caption::WORDS_MAX)
+}
+
+pub(crate) fn on_one_line(text: &str) -> String {
+    let words = text.split(|char: char| char.is_whitespace() || char.is_control());
+    let line = Vec::from_iter(words.filter(|word| !word.is_empty())).join(" ");
+    String::from_iter(line.chars().take(TEXT_CHARS_MAX))
+        .trim_end()
+        .to_owned()
+}
+
+impl Moment {
+    /// The sentence as a lesson shows it.
+    fn sentence(&self) -> String {
+        let words = Vec::from_iter(self.says.split(' ').take(Caption::WORDS_MAX));
+        words.join(" ")
+            + if excess_words(&self.says) > 0 {
+                "\u{2026}"
+            } else {
+                ""
+            }
+    }
+
+    /// The last whole millisecond before it. At its own instant, a later action may follow.
+    const fn millis(&self) -> u64 {
+        self.at.0.saturating_sub(1) / 1_000
+    }
 }
 
 impl History {
-    /// Returns the note for links, which may be empty.
-    pub fn note(&self) -> &str {
-        &self.remarks.note
-    }
-
-    /// Sets the note; an empty one removes it.
-    pub fn set_note(&mut self, note: String) {
-        self.remarks.note = note;
-    }
-
-    /// Returns the saved moments of the current run, in order of time.
+    /// Returns the moments of the current run, in order of time.
     pub fn moments(&self) -> &[Moment] {
-        if self.remarks.run == Some(self.present_run()) {
-            &self.remarks.moments
-        } else {
-            &[]
-        }
+        (self.branches.get(self.branches.current())).map_or(&[], |branch| &branch.moments)
     }
 
-    fn present_run(&self) -> (BranchId, u64) {
-        (self.branches.current(), self.cluster().seed())
+    pub(crate) fn has_moments(&self) -> bool {
+        !self.moments().is_empty()
     }
 
-    /// Returns `true` if another moment can be saved.
+    /// Returns `true` if another moment can be kept.
     pub fn keeps_moments(&self) -> bool {
         self.moments().len() < Chapter::STOPS_MAX
     }
 
     /// Changes the text of a moment; an empty text removes the moment.
     pub fn set_moment_text(&mut self, number: usize, says: &str) {
-        let says = short(says);
-        if says.is_empty() {
-            if number < self.remarks.moments.len() {
-                self.remarks.moments.remove(number);
-            }
-        } else if let Some(moment) = self.remarks.moments.get_mut(number) {
-            moment.says = says;
+        let mut moments = self.moments().to_vec();
+        if let Some(moment) = moments.get_mut(number) {
+            moment.says = on_one_line(says);
         }
+        moments.retain(|moment| !moment.says.is_empty());
+        self.branches.set_moments(moments);
     }
 
-    /// Writes the moments as a lesson file. Fails if the run is too long for a link.
-    pub fn moments_as_lesson(&self, title: &str, summary: &str) -> Result<String, LinkError> {
-        let run = Link {
-            recording: self.run.recording(),
-            event: None,
-        };
-        let mut text = format!(
-            "chapter: kept-moments\ntitle: {title}\nsummary: {summary}\nrun: {}\n",
-            run.to_fragment()?
-        );
-        for (number, Moment { event, says, .. }) in self.moments().iter().enumerate() {
-            let number = number + 1;
-            text.push_str(&format!(
-                "\nstop: moment-{number}\nsay: {says}\nwait: event {}\n",
-                event.0
-            ));
-        }
-        Ok(text)
-    }
-
-    /// Saves the current moment with this caption. Returns `false` if no event has happened yet, if the moment is
-    /// already saved, or if the maximum number of moments is reached.
+    /// Keeps the current moment with this caption. Returns `false` if it is kept already, or if there are too many.
     pub(crate) fn keep_moment(&mut self, caption: &str) -> bool {
-        let run = Some(self.present_run());
-        if self.remarks.run != run {
-            (self.remarks.run, self.remarks.moments) = (run, Vec::new());
-        }
+        let mut moments = self.moments().to_vec();
         let Some(event) = self.event().filter(|_| self.keeps_moments()) else {
             return false;
         };
-        let at = self.now();
-        let says = short(caption);
-        let moments = &mut self.remarks.moments;
-        let position = moments.partition_point(|moment| moment.event < event);
-        if moments.get(position).is_some_and(|moment| moment.event == event) {
+        let Err(position) = moments.binary_search_by_key(&event, |moment| moment.event) else {
             return false;
-        }
+        };
+        let says = Some(on_one_line(caption)).filter(|says| !says.is_empty());
+        let (at, says) = (self.now(), says.unwrap_or_else(|| WATCH.into()));
         moments.insert(position, Moment { event, at, says });
+        self.branches.set_moments(moments);
         true
     }
-}
 
-/// Puts a text on one line, and truncates it to the maximum length for a step of a lesson.
-fn short(text: &str) -> String {
-    let words: Vec<&str> = text.split_whitespace().take(Caption::WORDS_MAX).collect();
-    words.join(" ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Lab;
-    use crate::actions::scene::{leave_scene, play_scene};
-    use crate::playback::clock::Speed;
-    use crate::scenes::Scene;
-    use raft_lessons::autoplay;
-    use raft_sim::{Action, Settings};
-
-    #[test]
-    fn saved_moments_form_a_lesson_that_can_be_played() {
-        let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
-        lab.play(false);
-        for (at, stops) in [(300_000, false), (500_000, true), (1_000_000, false)] {
-            let mut bound = sweep::Bound::new(100_000, format!("the time {at}"));
-            while lab.now() < Instant(at) {
-                bound.count();
-                lab.step();
+    /// Writes the moments as a lesson file, and checks that it opens. It fails only if the run is too long.
+    pub fn moments_as_lesson(&self) -> Result<String, String> {
+        let (recording, event) = (self.run.recording(), None);
+        let link = Link { recording, event }.to_fragment();
+        let link = link.map_err(|error| i18n::error_text(&error))?;
+        let mut text = format!("chapter: kept-moments\ntitle: {TITLE}\nsummary: {SUMMARY}\nrun: {link}\n");
+        let first_event = self.run.copy_at(self.run.start()).cluster().journal().end();
+        let mut played = 0;
+        for (number, moment) in (1..).zip(self.moments()) {
+            let (sentence, millis) = (Caption::escaped(&moment.sentence()), moment.millis());
+            text += &format!("\nstop: moment-{number}\n");
+            if moment.event < first_event && millis == 0 {
+                text += &format!("say: {sentence}\n");
+                continue;
             }
-            if stops {
-                let node = lab.cluster().leader().unwrap();
-                assert!(lab.act(Action::Stop { node }));
+            if millis > played + PLAYED_MILLIS_MAX {
+                played = millis - PLAYED_MILLIS_MAX;
+                text += &format!("prepare: wait run time {played}ms\n");
             }
-            assert!(lab.keep_moment());
-            assert!(!lab.keep_moment(), "it is kept already");
+            let slowness = (STOP_WALL_MILLIS / millis.saturating_sub(played).max(1)).min(SLOWNESS_MAX);
+            text += &format!(
+                "say: {WATCH}\nspeed: 1/{slowness}\nwait: event {} and run time {millis}ms\ndone: {sentence}\n",
+                moment.event.0
+            );
+            played = millis;
         }
-        lab.change(|parts, _| parts.history.set_moment_text(1, " The leader\nstops. "));
-        lab.change(|parts, _| parts.history.set_moment_text(2, ""));
-        assert_eq!(lab.history().moments().len(), 2);
-        let text = lab.history().moments_as_lesson("Kept", "A kept run.").unwrap();
-        let chapter = autoplay::check(&text).unwrap();
-        let played = autoplay::play(&chapter, 1).unwrap();
-        assert_eq!(
-            played.stops,
-            [lab.history().moments()[0].at, lab.history().moments()[1].at]
-        );
-        assert!(text.contains("say: The leader stops.\n"), "{text}");
-    }
-
-    #[test]
-    fn saved_moments_are_shown_only_in_their_own_run() {
-        let mut lab = Lab::new(Settings::plain(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
-        let mut bound = sweep::Bound::new(100_000, "the time 400 ms");
-        while lab.now() < Instant(400_000) {
-            bound.count();
-            lab.step();
-        }
-        assert!(lab.keep_moment());
-        let (showing, _) = play_scene(&mut lab, Scene::StopLeader, None).unwrap();
-        assert_eq!(lab.cluster().seed(), raft_sim::OPENING_SEED);
-        assert_eq!(lab.history().moments(), []);
-        assert!(leave_scene(&mut lab, &showing));
-        assert_eq!(lab.history().moments().len(), 1);
+        Lesson::check(&text).map_err(|faults| faults.to_string())?;
+        Ok(text)
     }
 }

@@ -10,8 +10,9 @@ use crate::ui::icons::Icon;
 use crate::ui::widgets::TextField;
 use raft_lab::Lab;
 use raft_lab::format::seconds;
+use raft_lab::history::moments::{TEXT_CHARS_MAX, excess_words};
 use raft_lab::modes::place::Place;
-use raft_lessons::LessonLink;
+use raft_lessons::{Caption, LessonLink};
 use raft_sim::link::Link;
 use yew::prelude::*;
 
@@ -35,34 +36,36 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
         Annotation::Note(note) => lab.change(|parts, _| parts.history.set_note(note)),
         Annotation::SetText(number, says) => {
             lab.change(|parts, _| parts.history.set_moment_text(number, &says));
+            return Request::SaveLab.into();
         }
         Annotation::KeepMoment if lab.keep_moment() => {
-            return Request::Confirm(words::moment_saved(lab.history().moments().len())).into();
+            let confirmation = words::moment_saved(lab.history().moments().len());
+            return Reply::from(Request::SaveLab).and(Request::Confirm(confirmation));
         }
         Annotation::KeepMoment if lab.history().keeps_moments() => {
             return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
         }
         Annotation::KeepMoment => lab.show_error(words::no_more_moments(lab.history().moments().len())),
-        Annotation::Play | Annotation::Save => {
-            match lab
-                .history()
-                .moments_as_lesson(&words::LESSON_TITLE, &words::LESSON_SUMMARY)
-            {
-                Ok(text) if annotation == Annotation::Play => {
-                    return Request::go_to(Place::Lesson(LessonLink { text, stop: None })).into();
-                }
-                Ok(text) => {
-                    return Request::Download(
-                        "raftarium-lesson.txt".to_owned(),
-                        files::blob("text/plain", &text),
-                    )
-                    .into();
-                }
-                Err(error) => lab.show_error(i18n::error_text(&error)),
+        Annotation::Play | Annotation::Save => match lab.history().moments_as_lesson() {
+            Ok(text) if annotation == Annotation::Play => {
+                return Request::go_to(Place::Lesson(LessonLink { text, stop: None })).into();
             }
-        }
+            Ok(text) => {
+                let file = files::blob("text/plain", &text);
+                return Request::Download("raftarium-lesson.txt".to_owned(), file).into();
+            }
+            Err(error) => lab.show_error(error),
+        },
     }
     Reply::RENDER
+}
+
+/// Says what a lesson will leave out of this text.
+fn limit(text: &str) -> Option<String> {
+    match excess_words(text) {
+        0 => (text.chars().count() >= TEXT_CHARS_MAX).then(|| words::text_is_full(TEXT_CHARS_MAX)),
+        excess => Some(words::too_many_words(excess, Caption::WORDS_MAX)),
+    }
 }
 
 /// Renders the note for people who open the link. The note takes room from the stage, so it has a button
@@ -102,6 +105,7 @@ pub fn annotations_view(page: &Page, send: &Callback<Annotation>) -> Html {
                         <li key={moment.event.0}>
                             <span>{ seconds(moment.at) }</span>
                             <TextField name="moment" label={AttrValue::from(words::text_at(&seconds(moment.at)))}
+                                       max_length={TEXT_CHARS_MAX} remark={Callback::from(|text: String| limit(&text))}
                                        value={moment.says.clone()} onchange={written(Annotation::SetText, number)} />
                             <button type="button" class="button bare" data-command="drop-moment" aria-label={words::DROP_MOMENT.now()}
                                     onclick={on_click(Annotation::SetText(number, String::new()))}>{ Icon::Close.html() }</button>

@@ -51,8 +51,8 @@ pub const NO_PICTURE: Text = Text::new(
 );
 
 pub const NO_CLIPS: Text = Text::new(
-    "This browser cannot record WebM video.",
-    "Dieser Browser kann kein WebM-Video aufnehmen.",
+    "This browser cannot record video.",
+    "Dieser Browser kann kein Video aufnehmen.",
 );
 pub const EMPTY_CLIP: Text = Text::new(
     "Nothing was recorded, because the run was paused. Press Play, then record.",
@@ -125,11 +125,6 @@ pub const PLAY_MOMENTS: Text = Text::new("Play as a lesson", "Als Lektion abspie
 pub const SAVE_MOMENTS: Text = Text::new("Save as a lesson", "Als Lektion sichern");
 /// Label for screen readers.
 pub const DROP_MOMENT: Text = Text::new("Remove this moment", "Moment entfernen");
-pub const LESSON_TITLE: Text = Text::new("Moments of a run", "Momente eines Laufs");
-pub const LESSON_SUMMARY: Text = Text::new(
-    "You have seen what happened in this run.",
-    "Du hast gesehen, was in diesem Lauf geschah.",
-);
 pub const MOMENT_IS_SAVED: Text =
     Text::new("This moment is already kept.", "Dieser Moment ist schon gemerkt.");
 
@@ -144,6 +139,21 @@ pub fn moment_saved(count: usize) -> String {
             "{count} Momente gemerkt. Du findest sie unter „Teilen“."
         ),
     }
+}
+
+pub fn too_many_words(excess: usize, most: usize) -> String {
+    let count = most + excess;
+    say!(
+        "{count} words. A lesson shows only the first {most}.",
+        "{count} Wörter. Eine Lektion zeigt nur die ersten {most}."
+    )
+}
+
+pub fn text_is_full(most: usize) -> String {
+    say!(
+        "A text has at most {most} characters.",
+        "Ein Text hat höchstens {most} Zeichen."
+    )
 }
 
 pub fn no_more_moments(most: usize) -> String {

@@ -5,6 +5,7 @@ pub(crate) mod switch;
 #[cfg(test)]
 mod tests;
 
+use crate::history::moments::Moment;
 use crate::texts;
 use raft_sim::{Action, Run, Stamp, sort_few};
 
@@ -29,6 +30,8 @@ pub struct Branch {
     pub custom_name: Option<String>,
     /// Parent branch, and the point where this branch split off.
     pub parent: Option<(BranchId, Stamp)>,
+    /// In order of time.
+    pub(crate) moments: Vec<Moment>,
     /// Value of `Branches::changes` when this branch was last shown. The branch with the highest value was
     /// shown most recently.
     used: u64,
@@ -57,9 +60,15 @@ impl Branch {
     }
 }
 
-/// A saved branch: its kind, the name chosen by the user, its parent, and its run. The run is `None` for the
-/// current branch, because `History` stores it.
-pub(crate) type RestoredBranch = (Kind, Option<String>, Option<(BranchId, Stamp)>, Option<Run>);
+#[derive(Debug)]
+pub(crate) struct RestoredBranch {
+    pub(crate) kind: Kind,
+    pub(crate) custom_name: Option<String>,
+    pub(crate) parent: Option<(BranchId, Stamp)>,
+    pub(crate) moments: Vec<Moment>,
+    /// `None` for the current branch, because `History` stores its run.
+    pub(crate) run: Option<Run>,
+}
 
 #[derive(Debug)]
 pub struct Branches {
@@ -75,8 +84,8 @@ pub struct Branches {
     changes: u64,
 }
 
-/// Maximum number of branches. If there are more, the unnamed branch that was shown longest ago is deleted
-/// first.
+/// Maximum number of branches. If there are more, the one that was shown longest ago is deleted. Those with a name or
+/// with moments go last.
 pub(crate) const BRANCHES_MAX: usize = 32;
 /// Number of deleted branches that can be restored.
 const DELETED_BRANCHES_MAX: usize = 4;
@@ -157,6 +166,7 @@ impl Branches {
             kind,
             custom_name: None,
             parent,
+            moments: Vec::new(),
             used: 0,
             was_playing: false,
             run: None,
@@ -247,17 +257,6 @@ impl Branches {
         self.evict_excess();
     }
 
-    /// Drops a branch that is set aside, if it still has this name and number of actions, and no other one has split off from it.
-    pub(crate) fn drop_unchanged_aside(&mut self, id: BranchId, name: &str, actions: usize) {
-        let is_child = |branch: &Branch| branch.parent.is_some_and(|(parent, _)| parent == id);
-        if !self.aside.iter().any(is_child) {
-            let is_unchanged = |run: &Run| run.actions().len() == actions;
-            self.aside.retain(|branch| {
-                branch.id != id || branch.name() != name || !branch.run().is_some_and(is_unchanged)
-            });
-        }
-    }
-
     /// Drops all branches, shown or set aside, except the current one and those in `ids`.
     pub(crate) fn keep_only(&mut self, ids: &[BranchId]) {
         let current = self.current;
@@ -286,6 +285,7 @@ impl Branches {
         let (current, number) = (self.current, runs.max().unwrap_or(0) + 1);
         if let Some(branch) = self.get_mut(current) {
             (branch.kind, branch.custom_name, branch.parent) = (Kind::Run(number), None, None);
+            branch.moments.clear();
         }
         self.previous = None;
     }
@@ -350,6 +350,12 @@ impl Branches {
         }
     }
 
+    pub(crate) fn set_moments(&mut self, moments: Vec<Moment>) {
+        if let Some(branch) = self.get_mut(self.current) {
+            branch.moments = moments;
+        }
+    }
+
     /// Renames a branch. An empty name restores the default one.
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
         let name = sanitize_name(name);
@@ -387,9 +393,13 @@ impl Branches {
     fn evict_excess(&mut self) -> Option<String> {
         let mut gone = None;
         while self.all.len() > BRANCHES_MAX {
-            let oldest = self
-                .others()
-                .min_by_key(|branch| (branch.custom_name.is_some(), branch.used))?;
+            let oldest = self.others().min_by_key(|branch| {
+                (
+                    !branch.moments.is_empty(),
+                    branch.custom_name.is_some(),
+                    branch.used,
+                )
+            })?;
             gone = self.delete(oldest.id);
         }
         gone
@@ -403,7 +413,14 @@ impl Branches {
         };
         branches.next_id = 0;
         let mut current = BranchId(0);
-        for (kind, custom_name, parent, run) in saved {
+        for RestoredBranch {
+            kind,
+            custom_name,
+            parent,
+            moments,
+            run,
+        } in saved
+        {
             let id = branches.add(kind, parent);
             if run.is_none() {
                 current = id;
@@ -412,7 +429,7 @@ impl Branches {
                 branch.custom_name = custom_name
                     .map(|name| sanitize_name(&name))
                     .filter(|name| !name.is_empty());
-                branch.run = run.map(Box::new);
+                (branch.moments, branch.run) = (moments, run.map(Box::new));
             }
         }
         branches.set_current(current);

@@ -33,7 +33,13 @@ impl History {
         let stays = !self.run.is_at_end() || has_left_replay;
         let old = stays.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
         let event = default_run::act(&mut self.run, action, self.keeps_rules)?;
-        let evicted = old.and_then(|old| self.fork(old, at));
+        let evicted = old.and_then(|old| {
+            let mut shared = self.moments().to_vec();
+            shared.retain(|moment| moment.event < event && moment.at <= at.at);
+            let evicted = self.fork(old, at);
+            self.branches.set_moments(shared);
+            evicted
+        });
         self.restart_comparison();
         Ok(Acted {
             event,
@@ -53,7 +59,8 @@ impl History {
     /// Returns `true` if the run has had no leader yet, and the user has only set conditions.
     pub(crate) fn is_idle(&self) -> bool {
         let mut actions = without_choice(self.run.actions());
-        let has_begun = !self.run.timeline().reigns.is_empty() || self.cluster().is_real();
+        let has_begun =
+            !self.run.timeline().reigns.is_empty() || self.cluster().is_real() || self.has_moments();
         !has_begun && actions.all(|done| sets_conditions(&done.action) || starts_writing(&done.action))
     }
 
@@ -72,7 +79,6 @@ impl History {
     pub(crate) fn replace_all(&mut self, run: Run, branches: Branches) {
         self.replace(run);
         (self.branches, self.compare, self.own) = (branches, None, None);
-        self.step_runs.clear();
     }
 
     /// Switches to another branch, and closes the lesson. The instant stays the same, unless that branch ends earlier.
