@@ -31,6 +31,9 @@ impl Parts {
 
     /// Starts another run in a branch of its own. Returns the way back, unless the old run was idle and is dropped.
     pub(crate) fn start_run(&mut self, run: Run) -> &'static [Offer] {
+        if self.history.look().is_some() {
+            self.history.return_from_lesson();
+        }
         let stays = !self.history.is_idle();
         let evicted = self.history.start_root_branch(run, self.playback.playing());
         self.narration.notify_evicted(evicted.as_deref());
@@ -39,7 +42,7 @@ impl Parts {
 
     /// Starts the run of a lesson, and sets the user's own aside.
     pub(crate) fn start_lesson(&mut self, run: Run, title: &str) {
-        if !self.history.is_in_lesson() {
+        if !self.history.has_runs_aside() {
             self.playback.set_aside();
         }
         self.history.begin_lesson(run, title);

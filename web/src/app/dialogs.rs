@@ -100,7 +100,7 @@ impl App {
                 rules::invitation(),
                 link.callback(Msg::Cards),
             ),
-            FullPage::Chapters => chapters(page, self.visit.last_step(), &self.tour.onpress()),
+            FullPage::Chapters => chapters(page, &self.visit, &self.tour.onpress()),
             FullPage::Challenges => challenges::list(page, self.visit.host(), &self.tour.onpress()),
             FullPage::Strip(_) => {
                 let remark = self.panels.rules.remark_for(page.lab, strip.strip()?);

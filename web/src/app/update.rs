@@ -188,7 +188,7 @@ impl App {
                         None => Request::Command(command),
                     },
                     Choice::Select(selection) => Request::Select(Some(selection)),
-                    Choice::Lesson(address) => Request::GoTo(Route::parse(&address).unwrap_or_default()),
+                    Choice::Lesson(address) => Request::LookUp(Route::parse(&address).unwrap_or_default()),
                     Choice::Word(word) => Request::Open(Overlay::Glossary(Some(word))),
                 });
             }
@@ -246,11 +246,14 @@ impl App {
             Request::ClosePage => self.visit.close_page(),
             Request::RevealStage => layout.reveal_stage(),
             Request::GoTo(route) => self.visit.open(route),
+            Request::LookUp(route) => self.visit.look_up(route),
             Request::NextCard => cards::open_next(&mut self.visit),
             Request::CompareCard => cards::compare(&mut self.visit),
             Request::LeaveCard => self.visit.leave_card(),
             Request::OpenSection(section) => self.visit.open_section(section),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
+            Request::OpenSaved(saved) => self.visit.open_saved(*saved),
+            Request::SaveLab => runs.autosave.changed(lab),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
             Request::OpenTrace(trace) => {
                 (self.panels.trace, layout.full_page) = (Some(trace), Some(FullPage::Trace));

@@ -37,9 +37,11 @@ use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
 use raft_lab::conditions::deviations::Deviations;
+use raft_lab::conditions::variant::Variant;
 use raft_lab::history::compare::Side;
 use raft_lab::modes::presentation::Section;
 use raft_lab::story::why::Question;
+use raft_lab::visit::layout::{FullPage, StripOf};
 use yew::prelude::*;
 
 impl App {
@@ -66,6 +68,15 @@ impl App {
         let flag = |on: bool| if on { "true" } else { "false" };
         let is_before_fault = page.newcomer && self.shown.opening.is_before_fault;
         let oncommand = page.on(Request::Command);
+        let mut header_facts = self.shown.facts;
+        // The header stays above a verdict, whose run has extensions.
+        if matches!(
+            self.visit.layout.full_page,
+            Some(FullPage::Strip(StripOf::Harm(_)))
+        ) {
+            header_facts.noteworthy_variant =
+                header_facts.noteworthy_variant.and(Some(Variant::WithExtensions));
+        }
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
             event.prevent_default();
@@ -81,7 +92,7 @@ impl App {
                  data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
                 if !self.visit.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
-                <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
+                <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={header_facts}
                         section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
                         hides_share={is_before_fault} has_legend={self.has_legend_in_header()} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
                         oncommand={oncommand.clone()} />

@@ -70,6 +70,11 @@ pub enum Request {
     CompareCard,
     /// Replace the run with a recording, at this event.
     OpenRun(Box<Recording>, Option<EventId>),
+    OpenSaved(Box<raft_sim::Saved>),
+    /// Go to a hit of the search.
+    LookUp(Route),
+    /// The lab has changed, but not its run.
+    SaveLab,
     OpenIncident(Vec<u8>),
     OpenTrace(Rc<Trace>),
     /// Copy a link to the run on the stage, whatever else is in sight.

@@ -61,6 +61,7 @@ pub(crate) fn split_network(lab: &mut Lab) {
 
 /// Lets the page cause and heal faults, or ends that. Their cost shows only while the client writes.
 pub(crate) fn toggle_failing(lab: &mut Lab) {
+    lab.keep_looked_at_run();
     if lab.modes().failing.is_on() {
         return lab.change(|_, modes| modes.failing.switch(false));
     }

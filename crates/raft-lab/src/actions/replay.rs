@@ -19,6 +19,7 @@ pub(crate) fn what_if(lab: &mut Lab, rule: Rule) {
 
 /// Replays the run with the opposite of the rule's current state, from its start.
 pub fn toggle(lab: &mut Lab, rule: Rule) {
+    lab.keep_looked_at_run();
     let before = current_settings(lab.cluster());
     let (mut wanted, mut settings) = (before.clone(), lab.cluster().settings().clone());
     rule.flip(&mut wanted);
@@ -49,6 +50,7 @@ pub fn toggle(lab: &mut Lab, rule: Rule) {
 
 /// Replays the run with other settings, up to the current instant.
 pub fn replay_with(lab: &mut Lab, settings: Settings) {
+    lab.keep_looked_at_run();
     replay_with_switched(
         lab,
         Recording {

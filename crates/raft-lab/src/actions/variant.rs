@@ -12,6 +12,7 @@ use raft_sim::mutants::off_in;
 use raft_sim::{Action, Instant, Recording, Run, Stamp, Stamped};
 
 pub(crate) fn choose(lab: &mut Lab, variant: Variant) {
+    lab.keep_looked_at_run();
     let is_stepping = lab.shown_step().is_some();
     let recording = match variant {
         Variant::Figure2Only => with_figure_2_only(lab.run()),

@@ -116,7 +116,7 @@ impl Facts {
             has_faulty_node: !revivals(cluster).is_empty() || cluster.node_ids().any(has_faulty_disk),
             split: !islands(lab.run()).is_empty(),
             writing: cluster.is_writing(),
-            failing: lab.modes().failing.is_on() && !lab.is_in_lesson(),
+            failing: lab.modes().failing.is_on() && !history.has_runs_aside(),
             in_lesson: lab.is_in_lesson(),
             variant: Variant::of(cluster),
             noteworthy_variant: history

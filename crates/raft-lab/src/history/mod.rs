@@ -33,11 +33,10 @@ pub struct History {
     branches: Branches,
     compare: Option<Compare>,
     wall: Option<Wall>,
-    remarks: moments::RunAnnotations,
+    /// For people who open a link to the run.
+    note: String,
     /// The user's own run and branches, while a lesson has set them aside.
     own: Option<set_aside::OwnRuns>,
-    /// Oldest first.
-    step_runs: Vec<set_aside::StepRun>,
     /// `true` from the replacement of the run until the views have followed it.
     is_new_run: bool,
     /// `true` once the user has chosen pre-vote or check-quorum, which a cut then leaves alone.
@@ -53,9 +52,8 @@ impl History {
             branches: Branches::default(),
             compare: None,
             wall: None,
-            remarks: moments::RunAnnotations::default(),
+            note: String::new(),
             own: None,
-            step_runs: Vec::new(),
             is_new_run: false,
             keeps_rules: false,
             preferred_variant: None,
@@ -76,6 +74,16 @@ impl History {
 
     pub const fn branches(&self) -> &Branches {
         &self.branches
+    }
+
+    /// Returns the note for links, which may be empty.
+    pub fn note(&self) -> &str {
+        &self.note
+    }
+
+    /// Sets the note; an empty one removes it.
+    pub fn set_note(&mut self, note: String) {
+        self.note = note;
     }
 
     pub fn now(&self) -> Instant {
@@ -120,7 +128,7 @@ impl History {
 
     /// Must be called after each change.
     pub(crate) const fn remember_variant(&mut self) {
-        if self.cluster().is_figure_2_only() && !self.is_in_lesson() && self.preferred_variant.is_none() {
+        if self.cluster().is_figure_2_only() && !self.has_runs_aside() && self.preferred_variant.is_none() {
             self.preferred_variant = Some(Variant::Figure2Only);
         }
     }
@@ -177,7 +185,7 @@ impl History {
             || is(default_run::SEED, default_run::settings());
         // The bare address runs figure 2 without anyone choosing it.
         let has_chosen = self.preferred_variant.is_some() && !default_run::is_of(cluster);
-        !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen
+        !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen || self.has_moments()
     }
 
     pub(crate) fn has_acted(&self) -> bool {

@@ -1,19 +1,14 @@
 //! Sets the user's runs aside while a lesson is open.
 
 use crate::history::branches::{BranchId, INACTIVE_BRANCH_CHECKPOINTS};
-use crate::history::moments::RunAnnotations;
 use crate::history::{History, Wall};
 use raft_sim::Run;
 
-/// A reader of the tour opens more steps than the lab has branches. Back still finds the runs of this many.
-pub(crate) const STEP_RUNS_MAX: usize = 6;
-
-/// A branch in which the step of a lesson was opened, as it was then.
-#[derive(Debug)]
-pub(super) struct StepRun {
-    id: BranchId,
-    name: String,
-    actions: usize,
+/// The lab shows a lesson's run, but the user has not acted in it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Look {
+    /// `true` for a chapter of the tour or a card.
+    pub(crate) is_built_in: bool,
 }
 
 #[derive(Debug)]
@@ -22,7 +17,8 @@ pub(super) struct OwnRuns {
     /// All other branches belong to lessons.
     branches: Vec<BranchId>,
     wall: Option<Wall>,
-    remarks: RunAnnotations,
+    note: String,
+    look: Option<Look>,
 }
 
 #[derive(Debug)]
@@ -36,16 +32,34 @@ enum PreviousRun {
 impl History {
     /// Returns `true` if a chapter, a challenge or a card is open.
     pub const fn is_in_lesson(&self) -> bool {
+        matches!(self.own, Some(OwnRuns { look: None, .. }))
+    }
+
+    /// Returns `true` during a lesson, and during a look at one of its steps.
+    pub const fn has_runs_aside(&self) -> bool {
         self.own.is_some()
+    }
+
+    pub(crate) fn look(&self) -> Option<Look> {
+        self.own.as_ref()?.look
+    }
+
+    /// Closes the lesson, but keeps its run in sight, and the user's own aside.
+    pub(crate) fn begin_look(&mut self, look: Look) {
+        if let Some(own) = &mut self.own {
+            own.look = Some(look);
+        }
+        self.mark_new_run();
     }
 
     /// Starts the run of a lesson. The run of another lesson is dropped, because it can be started again.
     pub(crate) fn begin_lesson(&mut self, run: Run, name: &str) {
         self.stop_comparing();
-        let stays = !self.is_in_lesson() && self.is_worth_keeping() && !self.is_idle();
-        let (wall, remarks) = (self.wall.take(), std::mem::take(&mut self.remarks));
+        let stays = !self.has_runs_aside() && self.is_worth_keeping() && !self.is_idle();
+        let (wall, note) = (self.wall.take(), std::mem::take(&mut self.note));
         let (before, current) = (self.replace(run), self.branches.current());
-        if let Some(own) = &self.own {
+        if let Some(own) = &mut self.own {
+            own.look = None;
             self.branches.keep_only(&own.branches);
         } else {
             let ids = self.branches.stored().map(|branch| branch.id);
@@ -56,7 +70,8 @@ impl History {
                     false => PreviousRun::Run(Box::new(before.thinned(INACTIVE_BRANCH_CHECKPOINTS))),
                 },
                 wall,
-                remarks,
+                note,
+                look: None,
             });
         }
         self.branches.set_aside(stays.then_some(before), name);
@@ -67,23 +82,6 @@ impl History {
         if self.own.take().is_some() {
             self.branches.restore_set_aside();
         }
-    }
-
-    /// Like [`Self::leave_lesson`], for a look at one step. The runs of older looks go, unless the user has acted in them or
-    /// has named them.
-    pub(crate) fn leave_lesson_for_step(&mut self) {
-        let id = self.branches.current();
-        self.step_runs.push(StepRun {
-            id,
-            name: self.branches.name(id),
-            actions: self.run.actions().len(),
-        });
-        if self.step_runs.len() > STEP_RUNS_MAX {
-            let StepRun { id, name, actions } = self.step_runs.remove(0);
-            self.branches.drop_unchanged_aside(id, &name, actions);
-        }
-        self.leave_lesson();
-        self.mark_new_run();
     }
 
     /// Closes the lesson, drops its runs, and returns to the user's own.
@@ -105,6 +103,6 @@ impl History {
             run.recollect();
             self.replace(run);
         }
-        (self.wall, self.remarks) = (own.wall, own.remarks);
+        (self.wall, self.note) = (own.wall, own.note);
     }
 }

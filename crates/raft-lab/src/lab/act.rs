@@ -29,6 +29,7 @@ impl Lab {
         }
         let is_in_opening = self.is_in_opening();
         let is_stepping = self.shown_step().is_some() && !self.is_in_lesson();
+        self.keep_looked_at_run();
         let is_done = self.change(|parts, modes| {
             let mode = modes.current_mut(&parts.history);
             if let Some(is_done) = mode.intercept(parts, &action) {

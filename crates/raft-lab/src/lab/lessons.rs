@@ -9,7 +9,6 @@ use crate::conditions::deviations::Deviations;
 use crate::lab::Lab;
 use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
-use crate::modes::chapter::decision::Decision;
 use crate::modes::chapter::{OpenChapter, Source};
 use crate::modes::focus::Focus;
 use crate::modes::logs::Logs;
@@ -19,7 +18,7 @@ use crate::modes::{Button, OpenLesson, hand_over};
 use crate::parts::Parts;
 use crate::strip::texts as strip_texts;
 use crate::texts;
-use raft_lessons::{Challenge, Chapter, Progress, Verdict};
+use raft_lessons::{Challenge, Chapter, Decision, Progress, Verdict};
 use raft_sim::Run;
 use raft_sim::given::Table;
 use std::rc::Rc;
@@ -45,6 +44,8 @@ pub struct LessonPosition {
     pub focus: Focus,
     /// What the sentence of the step is about.
     pub decision: Option<Decision>,
+    /// `true` if the user has stopped so many nodes in an exercise that no majority runs.
+    pub lacks_majority: bool,
 }
 
 impl Lab {
@@ -133,16 +134,23 @@ impl Lab {
         self.change(|parts, modes| hand_over::open_in_lab(parts, modes));
     }
 
-    /// Like [`Self::open_in_lab`], but shows the step of the decision that the sentence is about, if there is one.
-    pub(crate) fn open_step_in_lab(&mut self) {
-        if self.change(|parts, modes| hand_over::open_at_decision(parts, modes)) {
+    /// Shows the step that the sentence is about, if there is one. The run enters the lab only if the user acts in it.
+    pub(crate) fn look_at_step(&mut self) {
+        if self.change(|parts, modes| hand_over::look_at_step(parts, modes)) {
             self.show_step();
+        }
+    }
+
+    /// Must be called before the user changes the run, or starts another one from it.
+    pub(crate) fn keep_looked_at_run(&mut self) {
+        if self.history().look().is_some() {
+            self.change(|parts, _| hand_over::keep_looked_at_run(parts));
         }
     }
 
     /// Closes the lesson, and returns to the user's own run in its previous state.
     pub(crate) fn go_home(&mut self) {
-        if !self.is_in_lesson() {
+        if !self.history().has_runs_aside() {
             return;
         }
         let failing = self.change(|parts, modes| {
@@ -173,9 +181,11 @@ impl Lab {
                 news: game.news(self.run()),
                 focus: Focus::default(),
                 decision: None,
+                lacks_majority: false,
             });
         }
         let chapter = self.modes.chapter()?;
+        let (running, majority) = self.cluster().running_and_majority();
         Some(LessonPosition {
             stop: chapter.guide().current(),
             progress: chapter.guide().progress(),
@@ -188,6 +198,7 @@ impl Lab {
             news: None,
             focus: self.focus(),
             decision: chapter.decision(),
+            lacks_majority: chapter.is_built_in() && self.is_in_exercise() && running < majority,
         })
     }
 

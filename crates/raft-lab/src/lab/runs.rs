@@ -52,6 +52,7 @@ impl Lab {
         seed: u64,
         keeps_conditions: bool,
     ) {
+        self.keep_looked_at_run();
         // The timeouts of a proof are not the user's.
         let is_proof = self.modes.logs().is_some() || self.modes.given.panels(self.history()).is_some();
         let same_seed = seed == self.cluster().seed();
@@ -177,12 +178,14 @@ impl Lab {
     /// Saves the current moment for a lesson, with its caption. Returns `false` if it cannot be saved.
     pub fn keep_moment(&mut self) -> bool {
         let caption = self.caption();
+        self.keep_looked_at_run();
         self.change(|parts, _| parts.history.keep_moment(&caption.says))
     }
 
     /// Returns the text that the browser stores until the next visit. A lesson has none.
     pub fn to_saved(&self, started_at: u64, address: &str) -> Option<String> {
-        let mut text = saved::write(&self.parts, started_at, address).filter(|_| !self.is_in_lesson())?;
+        let mut text =
+            saved::write(&self.parts, started_at, address).filter(|_| !self.history().has_runs_aside())?;
         if self.modes.failing.is_on() {
             text += saved::KEEPS_FAILING;
         }

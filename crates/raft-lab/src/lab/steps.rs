@@ -4,8 +4,10 @@ use crate::i18n::language;
 use crate::lab::Lab;
 use crate::parts::Parts;
 use crate::story::step::{self, Step, Turn, texts};
-use raft_sim::{Direction, Instant};
+use raft_sim::{Direction, EventId, Instant};
 use std::rc::Rc;
+
+const EVENTS_AHEAD_MAX: u32 = 100_000;
 
 impl Lab {
     /// Returns the step at which the run is paused, if the user has asked for it.
@@ -38,6 +40,19 @@ impl Lab {
             self.play(false);
             self.go_to_step(turn, step);
         }
+    }
+
+    /// Shows the step of an event, which may lie some way beyond the end of the run.
+    pub(crate) fn step_to(&mut self, event: EventId) {
+        self.travel(|run| {
+            for _ in 0..EVENTS_AHEAD_MAX {
+                if run.cluster().journal().end() > event || !run.step_event() {
+                    break;
+                }
+            }
+            run.seek_event(event);
+        });
+        self.show_step();
     }
 
     /// Returns `false` if a script has acted on the way, so that another step comes first.

@@ -32,7 +32,7 @@ pub(crate) fn is_at_table(history: &History) -> bool {
 }
 
 /// Returns the election that the paper's figure 7 is about, while figure 2 is at that table. Its leader L is stopped there.
-pub(crate) fn election_of_figure_7(history: &History) -> Option<Remedy> {
+fn election_of_figure_7(history: &History) -> Option<Remedy> {
     let cluster = history.cluster();
     let is_offered = cluster.is_figure_2_only()
         && is_at_table(history)

@@ -2,12 +2,13 @@
 
 use crate::conditions::is_staged;
 use crate::conditions::usual::UsualConditions;
+use crate::history::set_aside::Look;
 use crate::modes::Modes;
 use crate::modes::chapter::OpenChapter;
-use crate::modes::chapter::decision::Decision;
 use crate::parts::Parts;
+use raft_lessons::Progress;
 use raft_sim::given::abandon_proof;
-use raft_sim::{Action, Cluster, Instant, Observed, Run};
+use raft_sim::{Action, Cluster, Observed, Run};
 
 /// Closes the lesson. Its run stays at the moment in sight.
 pub(crate) fn open_in_lab(parts: &mut Parts, modes: &Modes) {
@@ -28,47 +29,43 @@ pub(crate) fn open_in_lab(parts: &mut Parts, modes: &Modes) {
     pause_at_lab_speed(parts);
 }
 
-/// Closes the chapter. Its run goes to the decision of the current sentence. Returns `false` if that has none.
-pub(crate) fn open_at_decision(parts: &mut Parts, modes: &Modes) -> bool {
-    let Some((chapter, decision)) = modes.chapter().and_then(|open| Some((open, open.decision()?))) else {
+/// Shows the chapter's run as the lab does: at the decision of the current sentence, or else at the moment in sight.
+/// Up to the end of the stop, it goes on as in the lesson. Returns `true` if there is a decision.
+pub(crate) fn look_at_step(parts: &mut Parts, modes: &Modes) -> bool {
+    let Some(chapter) = modes.chapter() else {
         open_in_lab(parts, modes);
         return false;
     };
     let run = parts.history.run_mut();
-    // The stop may not have played that far yet.
-    drop(chapter.guide().clone().skip(run));
-    run.seek_event(decision.event);
-    run.forget_ahead();
-    if let Some(unstaged) = without_staging(run, decision, chapter.is_built_in()) {
-        *run = unstaged;
-    } else {
-        let place = run.place();
-        end_staging(run, chapter.is_built_in());
-        run.go_to(place);
+    let (place, now) = (run.place(), run.cluster().now());
+    if chapter.guide().progress() != Progress::Tries {
+        drop(chapter.guide().clone().skip(run));
     }
-    parts.history.leave_lesson_for_step();
-    pause_at_lab_speed(parts);
-    true
-}
-
-/// Returns a run that ends with the same decision, and whose staging has ended just before it. So whatever the user does
-/// at that step happens under the lab's conditions. `None` if the decision depends on the staging.
-fn without_staging(staged: &Run, decision: Decision, is_built_in: bool) -> Option<Run> {
-    let at = staged.cluster().now();
-    let mut run = staged.clone();
-    run.step_back();
+    // The actions of later stops would happen without a sentence.
     run.forget_ahead();
-    run.advance_to(Instant(at.0.saturating_sub(1)));
-    end_staging(&mut run, is_built_in);
-    while run.next_at().is_some_and(|next| next <= at) {
-        let first = run.cluster().journal().end();
-        run.step_event().then_some(())?;
-        let taken = Decision::since(first, &run);
-        if taken.is_some_and(|taken| (taken.node, taken.kind) == (decision.node, decision.kind)) {
-            return Some(run);
+    if let Some(decision) = chapter.decision() {
+        run.seek_event(decision.event);
+    } else {
+        run.go_to(place);
+        if run.next_at().is_none_or(|next| next > now) {
+            run.seek(now);
         }
     }
-    None
+    let is_built_in = chapter.is_built_in();
+    parts.history.begin_look(Look { is_built_in });
+    pause_at_lab_speed(parts);
+    chapter.decision().is_some()
+}
+
+/// Takes the run that the user has only looked at into the lab, up to the moment in sight.
+pub(crate) fn keep_looked_at_run(parts: &mut Parts) {
+    if let Some(Look { is_built_in }) = parts.history.look() {
+        let run = parts.history.run_mut();
+        run.forget_ahead();
+        end_staging(run, is_built_in);
+        parts.history.leave_lesson();
+        parts.history.mark_new_run();
+    }
 }
 
 fn pause_at_lab_speed(parts: &mut Parts) {

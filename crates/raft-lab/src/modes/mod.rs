@@ -197,6 +197,7 @@ macro_rules! current {
             (_, Some(OpenLesson::Practice(round))) => &$($mut)? **round,
             (_, Some(OpenLesson::Logs(logs))) => &$($mut)? **logs,
             (Origin::RealCluster, None) => &$($mut)? $modes.real,
+            (_, None) if $history.look().is_some() => &$($mut)? $modes.free_play,
             (_, None) if $modes.failing.is_on() && !$modes.opening.is_newcomer() => &$($mut)? $modes.failing,
             (Origin::Table, None) => &$($mut)? $modes.given,
             (Origin::Search, None) => &$($mut)? $modes.rewritten,
@@ -242,7 +243,8 @@ impl Modes {
             self.rewritten.judge(parts.history.run());
         }
         self.rewritten.follow_language();
-        if !parts.history.is_in_lesson() && (self.lesson.take().is_some() || is_new_run) {
+        let has_left_lesson = !parts.history.is_in_lesson() && self.lesson.take().is_some();
+        if !parts.history.has_runs_aside() && (has_left_lesson || is_new_run) {
             self.failing = Failing::default();
         }
         self.real.follow(parts);

@@ -100,10 +100,15 @@ impl Autosave {
 
     /// Returns `false` if the run is worth keeping and could not be stored.
     pub(super) fn write(&self, lab: &Lab) -> bool {
-        let is_plain =
-            !lab.history().is_worth_keeping() || lab.modes().opening.is_untouched_intro(lab.history());
+        let is_plain = !lab.history().is_worth_keeping()
+            || lab.modes().opening.is_untouched_intro(lab.history()) && !lab.history().has_moments();
         // The lab was saved when the lesson began.
-        if !self.enabled || self.last.is_some() || is_plain || lab.cluster().is_real() || lab.is_in_lesson() {
+        if !self.enabled
+            || self.last.is_some()
+            || is_plain
+            || lab.cluster().is_real()
+            || lab.history().has_runs_aside()
+        {
             return true;
         }
         let text = lab.to_saved(self.started_at, &self.host.query());

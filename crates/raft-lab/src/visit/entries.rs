@@ -1,6 +1,7 @@
 //! Keeps the browser's history in step with the route: decides between a new entry, a replaced one, and going back.
 
 use crate::modes::place::Place;
+use crate::visit::LOOKS;
 use crate::visit::host::{Host, Timer};
 use crate::visit::layout::{FullPage, Overlay, StripOf};
 use crate::visit::route::{Route, SEPARATOR};
@@ -189,7 +190,7 @@ fn change(old: &Route, new: &Route, ignores_dialog: bool) -> Change {
         (Some(Place::Logs(from)), Some(Place::Logs(to))) if new.full_page.is_none() => {
             from.watched == to.watched
         }
-        (from, to) => from == to,
+        (from, to) => from == to && old.progress.contains(LOOKS) == new.progress.contains(LOOKS),
     };
     // The search may find a worse harm while its verdict is open.
     let is_verdict = |route: &Route| matches!(route.full_page, Some(FullPage::Strip(StripOf::Harm(_))));

@@ -44,6 +44,8 @@ const NEWCOMER_KEY: &str = "raftarium.newcomer";
 pub const SPEED_KEY: &str = "raftarium.speed";
 /// The address of the tour's step that was visited last.
 const TOUR_KEY: &str = "raftarium.tour";
+/// With the name of a chapter whose last step the visitor has reached.
+const FINISHED_KEY_PREFIX: &str = "raftarium.finished.";
 /// The last table of *Logs*, on one line.
 const LOGS_KEY: &str = "raftarium.logs";
 /// With the name of a challenge: the fewest moves that have solved it.
@@ -52,6 +54,8 @@ const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
 /// In the progress of the lab, this line or [`KEEPS_FAILING`] may follow the label of its run.
 const PAUSED: &str = "\npaused";
 const AT_STEP: &str = "\nat-step";
+/// Follows the progress in a lesson during a look at its run. The event of the step in sight comes after it.
+const LOOKS: &str = "\nlooks ";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Cards {
@@ -75,6 +79,8 @@ pub struct Visit {
     place: Option<Place>,
     /// The card that was opened from the trace, which therefore comes before it.
     card_of_trace: Option<String>,
+    /// `true` while a hit of the search is being opened. The tour does not go on from there.
+    is_looking_up: bool,
     was_newcomer: bool,
     host: Rc<dyn Host>,
 }
@@ -93,6 +99,8 @@ impl Visit {
             link: None,
             lesson: None,
             autoplay: start.embed.as_ref().map(|embed| embed.autoplay),
+            has_looked: false,
+            of_file: None,
             loading: None,
             loaded: None,
             host: Rc::clone(&host),
@@ -106,6 +114,7 @@ impl Visit {
             entries,
             place: None,
             card_of_trace: None,
+            is_looking_up: false,
             was_newcomer: false,
             host,
         };
@@ -254,9 +263,20 @@ impl Visit {
                 .filter(|(is_set, _)| *is_set)
                 .map(|(_, mark)| mark),
         );
+        let (place, progress) = match (&lab.modes().left_lesson, branch) {
+            (Some((place, progress)), _) if lab.history().look().is_some() => {
+                let event = lab.shown_step().map(|step| step.event.0.to_string());
+                (
+                    place.clone(),
+                    format!("{progress}{LOOKS}{}", event.unwrap_or_default()),
+                )
+            }
+            (_, Some(branch)) => (self.current_place(), label(branch, lab.run()) + &marks),
+            (_, None) => (self.current_place(), lab.progress()),
+        };
         Route {
-            place: Some(self.current_place()),
-            progress: branch.map_or_else(|| lab.progress(), |branch| label(branch, lab.run()) + &marks),
+            place: Some(place),
+            progress,
             slides: layout.slides,
             // The inspector comes and goes with each click, and a reload clears the selection.
             tab: Some(layout.tab)
@@ -301,8 +321,19 @@ impl Visit {
     fn remember(&mut self, place: Option<&Place>) {
         if self.place.as_ref() != place {
             self.place = place.cloned();
-            match place {
-                Some(step @ Place::Chapter(_)) => _ = self.host.write(TOUR_KEY, Some(&step.fragment())),
+            match place.filter(|_| !std::mem::take(&mut self.is_looking_up)) {
+                Some(place @ Place::Chapter(step)) => {
+                    self.host.write(TOUR_KEY, Some(&place.fragment()));
+                    if self
+                        .lab
+                        .modes()
+                        .chapter()
+                        .is_some_and(|open| open.guide().is_last())
+                    {
+                        self.host
+                            .write(&format!("{FINISHED_KEY_PREFIX}{}", step.lesson), Some("yes"));
+                    }
+                }
                 Some(Place::Logs(logs)) => _ = self.host.write(LOGS_KEY, Some(&logs.rows)),
                 _ => {}
             }
@@ -327,6 +358,11 @@ pub fn best_result(challenge: &str, host: &dyn Host) -> Option<u32> {
     host.read(&format!("{SOLVED_KEY_PREFIX}{challenge}"))?
         .parse()
         .ok()
+}
+
+/// Returns `true` if the visitor has read this chapter up to its last step.
+pub fn has_finished(chapter: &str, host: &dyn Host) -> bool {
+    host.read(&format!("{FINISHED_KEY_PREFIX}{chapter}")).is_some()
 }
 
 fn home_tab(lab: &Lab) -> Panel {

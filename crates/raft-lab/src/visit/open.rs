@@ -8,18 +8,18 @@ use crate::modes::chapter::tour;
 use crate::modes::place::{Place, Step};
 use crate::modes::presentation::Section;
 use crate::modes::{LISTED, challenge};
-use crate::narration::notices::Offer;
+use crate::narration::notices::{Notice, Offer};
 use crate::saved::KEEPS_FAILING;
 use crate::visit::host::File;
 use crate::visit::layout::{FullPage, Overlay, Panel};
 use crate::visit::route::Route;
 use crate::visit::runs::Loaded;
 use crate::visit::start::shown;
-use crate::visit::{AT_STEP, Cards, LOGS_KEY, PAUSED, TOUR_KEY, Visit, home_tab, label, texts};
+use crate::visit::{AT_STEP, Cards, LOGS_KEY, LOOKS, PAUSED, TOUR_KEY, Visit, home_tab, label, texts};
 use raft_lessons::{Lesson, LessonLink};
 use raft_sim::given::{FIGURE_7, Table};
 use raft_sim::link::Link;
-use raft_sim::{EventId, Instant, Observed, Recording};
+use raft_sim::{EventId, Instant, Observed, Recording, Saved};
 use std::rc::Rc;
 
 impl Visit {
@@ -33,7 +33,7 @@ impl Visit {
             if self.runs.is_loading() && !self.runs.is_restoring() {
                 self.runs.cancel(&mut self.lab);
             }
-            if self.lab.is_in_lesson() || !place.shows_lab() {
+            if self.lab.history().has_runs_aside() || !place.shows_lab() {
                 route.tab.get_or_insert(Panel::Feed);
             } else if !matches!(place, Place::Link(_)) && self.layout.full_page.is_none() {
                 self.runs.unlink(&mut self.lab);
@@ -122,6 +122,19 @@ impl Visit {
         self.open(Route::default());
     }
 
+    /// Opens a saved file in the lab, with its note and its step.
+    pub fn open_saved(&mut self, saved: Saved) {
+        self.runs.unlink(&mut self.lab);
+        self.runs.of_file = Some((saved.note, saved.shows_step));
+        self.open_run(saved.recording, saved.event);
+    }
+
+    /// Opens a hit of the search. *Continue* still leads to the step at which the visitor has left the tour.
+    pub fn look_up(&mut self, route: Route) {
+        self.is_looking_up = matches!(route.place, Some(Place::Chapter(_))) && route.place != self.place;
+        self.open(route);
+    }
+
     /// Opens the recent run with this start time.
     pub fn open_recent(&mut self, started_at: u64) {
         let recent = self
@@ -155,10 +168,10 @@ impl Visit {
         self.open(Route::default());
     }
 
-    /// Leaves a chapter or a card for the step that its sentence is about, with the four parts in sight.
+    /// Shows the step that the sentence of a chapter or a card is about, with the four parts in sight.
     pub fn open_step(&mut self) {
         let left = (self.current_place(), self.lab.progress());
-        self.runs.replace(&mut self.lab, Lab::open_step_in_lab);
+        self.runs.replace(&mut self.lab, Lab::look_at_step);
         self.lab.change(|_, modes| modes.left_lesson = Some(left));
         self.lab.offer(texts::LEFT_LESSON, &[Offer::BackToLesson]);
         self.layout.show(Panel::Feed);
@@ -253,13 +266,15 @@ impl Visit {
                 route.full_page,
                 Some(FullPage::Chapters | FullPage::Cards | FullPage::Challenges)
             );
-        if opens_list && lab.notice().is_some_and(|notice| notice.shown_micros().is_some()) {
+        let is_about_run =
+            |notice: &Notice| notice.shown_micros().is_some() || notice.offers == [Offer::BackToLesson];
+        if opens_list && lab.notice().is_some_and(is_about_run) {
             lab.dismiss();
         }
         (layout.full_page, layout.overlay) = (route.full_page, route.overlay);
         let is_first = std::mem::take(&mut self.runs.is_starting);
         let loaded = self.runs.loaded.take();
-        if lab.is_in_lesson() {
+        if lab.history().has_runs_aside() {
             return;
         }
         if is_first && lab.modes().opening.is_intro() {
@@ -354,10 +369,32 @@ impl Visit {
                 })?;
             }
         }
-        if !place.shows_lab() && !route.progress.is_empty() && route.progress != self.lab.progress() {
-            self.lab.resume(&route.progress);
+        if self.lab.history().look().is_none()
+            && self
+                .lab
+                .notice()
+                .is_some_and(|notice| notice.offers == [Offer::BackToLesson])
+        {
+            self.lab.dismiss();
+        }
+        if !place.shows_lab() {
+            self.resume_lesson(&route.progress);
         }
         Some(())
+    }
+
+    fn resume_lesson(&mut self, progress: &str) {
+        let look = progress.split_once(LOOKS).filter(|_| self.lab.is_in_chapter());
+        let progress = look.map_or(progress, |(progress, _)| progress);
+        if !progress.is_empty() && progress != self.lab.progress() {
+            self.lab.resume(progress);
+        }
+        if let Some((_, event)) = look {
+            self.open_step();
+            if let Ok(event) = event.parse() {
+                self.lab.step_to(EventId(event));
+            }
+        }
     }
 
     fn card(&self, name: &str) -> Option<Rc<Card>> {
@@ -410,7 +447,7 @@ impl Visit {
 
     /// Shows the lab's run with this label, where it was left. Returns `false` if the lab does not have it.
     fn return_to_run(&mut self, progress: &str) -> bool {
-        let was_in_lesson = self.lab.is_in_lesson();
+        let was_in_lesson = self.lab.history().has_runs_aside();
         self.runs.go_home(&mut self.lab);
         let wanted = progress.lines().next().unwrap_or_default();
         let (lab, branches) = (&self.lab, self.lab.branches());

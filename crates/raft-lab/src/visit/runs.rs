@@ -5,7 +5,6 @@ use crate::format::with_capital;
 use crate::history::loading::{Loading, OpenProgress, RecordingDetails};
 use crate::i18n::{self, language};
 use crate::modes::challenge;
-use crate::modes::given::election_of_figure_7;
 use crate::modes::place::Watched;
 use crate::modes::rewritten::Rewritten;
 use crate::narration::notices::Offer;
@@ -39,6 +38,10 @@ pub struct Runs {
     pub(super) lesson: Option<String>,
     /// In an embedded page: whether a run plays as soon as it is loaded.
     pub(super) autoplay: Option<bool>,
+    /// `true` from a look at a lesson's step until its run has entered the lab, or is dropped.
+    pub(super) has_looked: bool,
+    /// The note and the step of the file that is being loaded.
+    pub(super) of_file: Option<(String, bool)>,
     pub(super) loading: Option<Box<Loading>>,
     pub(super) loaded: Option<Loaded>,
     pub(super) host: Rc<dyn Host>,
@@ -52,7 +55,8 @@ impl Runs {
             self.autosave.save(lab);
         }
         let result = change(lab);
-        if !lab.is_in_lesson() {
+        self.has_looked = lab.history().look().is_some();
+        if !lab.history().has_runs_aside() {
             self.autosave.new_run();
             lab.leave_opening();
         }
@@ -68,7 +72,11 @@ impl Runs {
 
     /// Must be called when the user has changed the run.
     pub fn changed(&mut self, lab: &mut Lab) {
-        if !lab.is_in_lesson() {
+        if !lab.history().has_runs_aside() {
+            if std::mem::take(&mut self.has_looked) {
+                self.autosave.new_run();
+                lab.leave_opening();
+            }
             self.unlink(lab);
         }
         self.autosave.changed(lab);
@@ -95,8 +103,8 @@ impl Runs {
     /// Lets a cluster with these logs run in the lab.
     pub fn run_table(&mut self, table: &Table, lab: &mut Lab) {
         self.replace_in_lab(lab, |lab| lab.begin_at_table(table));
-        let waits = election_of_figure_7(lab.history()).is_some();
-        lab.play(self.autoplay.unwrap_or(!waits));
+        // Otherwise a timer could run out before the user has chosen a candidate.
+        lab.play(self.autoplay.unwrap_or(false));
         offer_way_back(lab);
     }
 
@@ -123,8 +131,9 @@ impl Runs {
     }
 
     /// Returns from a lesson to the lab.
-    pub(super) fn go_home(&self, lab: &mut Lab) {
-        if lab.is_in_lesson() {
+    pub(super) fn go_home(&mut self, lab: &mut Lab) {
+        if lab.history().has_runs_aside() {
+            self.has_looked = false;
             lab.go_home();
             self.host.keep_for_crash(lab.history().replayable_recording());
         }
@@ -219,6 +228,12 @@ impl Runs {
             lab.notify(texts::solves_challenge(&title, moves, challenge.par));
         }
         self.show_linked_step(lab);
+        if let Some((note, shows_step)) = self.of_file.take() {
+            lab.change(|parts, _| parts.history.set_note(note));
+            if shows_step {
+                lab.show_step();
+            }
+        }
         lab.play(self.autoplay.unwrap_or(false));
     }
 
@@ -232,7 +247,7 @@ impl Runs {
     /// Stops loading, and continues with the current run. A saved run stays in the browser: the next visit opens it,
     /// unless the user works in another one.
     pub(super) fn cancel(&mut self, lab: &mut Lab) {
-        (self.loading, self.autosave.last) = (None, None);
+        (self.loading, self.of_file, self.autosave.last) = (None, None, None);
         self.unlink(lab);
     }
 

@@ -78,13 +78,48 @@ fn step_of_a_sentence_survives_back_forward_a_reload_and_a_link() {
     assert_eq!(Tab::open("", &link).visit.lab.shown_step(), step.as_ref());
 
     tab.travel(-1);
-    assert_eq!(tab.address(), "tour/repair/refuse");
+    assert!(tab.visit.lab.is_in_chapter());
     tab.travel(1);
     assert_eq!(tab.visit.lab.shown_step(), step.as_ref());
+    tab.change(|visit| visit.lab.take_step(raft_sim::Direction::Forth));
+    let next = tab.visit.lab.shown_step().cloned();
     tab.reload();
-    assert_eq!(tab.visit.lab.shown_step(), step.as_ref());
-    tab.travel(-1);
+    assert_eq!(tab.visit.lab.shown_step(), next.as_ref());
+    assert_eq!(
+        tab.visit.lab.notice().unwrap().offers,
+        [crate::narration::notices::Offer::BackToLesson]
+    );
+    tab.change(Visit::return_to_lesson);
+    assert!(tab.visit.lab.is_in_chapter() && tab.visit.lab.notice().is_none());
     assert_eq!(tab.address(), "tour/repair/refuse");
+    tab.change(|visit| visit.open(Section::Lab));
+    assert!(default_run::is_of(tab.visit.lab.cluster()));
+}
+
+#[test]
+fn hit_of_the_search_is_no_progress_in_the_tour() {
+    let mut tab = Tab::open("", "tour/leader/only-one");
+    tab.change(|visit| visit.open(Route::parse("tour/write/commit").unwrap()));
+    let last = tab.visit.last_step();
+    tab.change(|visit| visit.look_up(Route::parse("tour/safety/winner").unwrap()));
+    assert_eq!(tab.visit.last_step(), last);
+    let finished = ["leader", "write", "safety"].map(|name| has_finished(name, &*tab.visit.host()));
+    assert_eq!(finished, [true, false, false]);
+}
+
+#[test]
+fn saved_file_opens_with_its_note_and_its_step() {
+    let mut tab = Tab::open("", "tour/repair/refuse");
+    tab.change(Visit::open_step);
+    let saved = raft_sim::Saved {
+        note: "Look at C.".to_owned(),
+        shows_step: true,
+        ..raft_sim::Saved::new(tab.visit.lab.recording(), tab.visit.lab.event())
+    };
+    let mut other = Tab::open("", "lab");
+    other.change(|visit| visit.open_saved(raft_sim::Saved::from_json(&saved.to_json()).unwrap()));
+    assert_eq!(other.visit.lab.history().note(), "Look at C.");
+    assert_eq!(other.visit.lab.shown_step(), tab.visit.lab.shown_step());
 }
 
 #[test]

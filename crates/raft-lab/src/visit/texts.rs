@@ -84,8 +84,8 @@ pub(super) const TOUR_NOT_LOADED: Text = Text::new(
 // ---- runs ----
 
 pub(super) const LEFT_LESSON: Text = Text::new(
-    "From here on, the run can differ from the lesson.",
-    "Ab hier kann der Lauf von der Lektion abweichen.",
+    "This is the lesson's run, until you change it.",
+    "Das ist der Lauf der Lektion, bis du eingreifst.",
 );
 pub(super) const CARRIED_OVER: Text = Text::new(
     "This cluster is now in the lab. Your earlier run is kept.",

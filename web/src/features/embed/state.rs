@@ -24,6 +24,8 @@ use crate::ui::widgets::filtered;
 use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
+use raft_lab::conditions::texts::variant as variant_name;
+use raft_lab::conditions::variant::Variant;
 use raft_lab::story::caption::Caption;
 use raft_lab::visit::Visit;
 use raft_lab::visit::embedding::Embed;
@@ -209,6 +211,7 @@ impl Embedded {
                     { button(Command::Step, Icon::Step) }
                 </div>
                 { head.clock_view() }
+                if page.facts.variant == Variant::Figure2Only { <p class="variant">{ variant_name(Variant::Figure2Only).now() }</p> }
                 <Timeline view={view.clone()} head={head.clone()} onseek={time.reform(timeline::Msg::Seek)}
                         onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(Request::SeekEvent)}
                         onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)} />

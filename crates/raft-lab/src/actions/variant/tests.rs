@@ -271,7 +271,7 @@ fn table_runs_with_extensions_once_the_user_has_chosen_them_also_after_a_reload(
 #[test]
 fn chapter_has_no_choice_and_hands_its_own_to_the_lab() {
     let text = "chapter: a\ntitle: A\nsummary: A.\ncluster: figure 2 only\nstop: one\nsay: A votes.\ndo: time out B\nwait: A votes";
-    for open in [Lab::open_in_lab, Lab::open_step_in_lab] {
+    for open in [Lab::open_in_lab, Lab::look_at_step] {
         let mut lab = lab_with(Variant::WithExtensions);
         lab.begin_chapter(raft_lessons::Chapter::parse(text).unwrap(), None, 0);
         assert!(!EXTENSIONS.available(&lab.facts()) && !FIGURE_2.available(&lab.facts()));

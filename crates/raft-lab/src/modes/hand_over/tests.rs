@@ -111,7 +111,7 @@ fn wrong_places(leave: fn(&mut Lab)) -> (Vec<String>, usize) {
 
 #[test]
 fn majority_elects_a_leader_as_quickly_as_in_the_lab_after_any_step() {
-    for leave in [Lab::open_in_lab, Lab::open_step_in_lab] {
+    for leave in [Lab::open_in_lab, Lab::look_at_step] {
         let (wrong, tried) = wrong_places(leave);
         assert!(tried > 200 && wrong.is_empty(), "{tried} tried: {wrong:#?}");
     }
