@@ -10,7 +10,7 @@ use raft::{ClientId, Configuration, Index, NodeId, Serial};
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::kv::{ClientRequest, Command, Replica};
 use raft_sim::link::Link;
-use raft_sim::{Action, EventId, Recording, Saved, Settings, faults, generate, text_file};
+use raft_sim::{Action, EventId, Recording, Saved, Settings, faults, generate};
 use std::path::{Path, PathBuf};
 use targets::TARGETS;
 
@@ -62,9 +62,6 @@ fn each_decoder_accepts_at_least_one_stored_input() {
     };
     assert_accepts_one("link", &|bytes| Link::from_fragment(&text(bytes)).is_ok());
     assert_accepts_one("outside", &|bytes| Saved::read(&bytes).is_ok());
-    assert_accepts_one("outside", &|bytes| {
-        text_file::text(&bytes).is_err() && text_file::prose(&bytes).is_ok()
-    });
     assert_accepts_one("recording_bytes", &|bytes| Recording::from_bytes(&bytes).is_ok());
     assert_accepts_one("recording_json", &|bytes| {
         Recording::from_json(&text(bytes)).is_ok()

@@ -93,19 +93,27 @@ impl Localized for OpenError {
 }
 
 impl Opened {
-    /// Reads a file in any common text encoding.
+    /// Reads a file in UTF-8, or in UTF-16 with a byte-order mark.
     ///
     /// # Errors
     /// The file is too large, or neither a recording nor a lesson.
     pub fn read(file: &[u8]) -> Result<Self, OpenError> {
+        Self::read_decoded(file, &text_file::decode(file))
+    }
+
+    /// Like [`Self::read`], for a file that has been [decoded](text_file::decode) already.
+    ///
+    /// # Errors
+    /// The file is too large, or neither a recording nor a lesson.
+    pub fn read_decoded(file: &[u8], decoded: &str) -> Result<Self, OpenError> {
         let fits = file.len() <= Recording::BYTES_MAX;
-        if let Some(text) = text_file::prose(file)
+        if let Some(text) = text_file::check(file, decoded)
             .ok()
             .filter(|text| fits && Lesson::is_one(text))
         {
-            return Ok(Self::Lesson(text.into_owned()));
+            return Ok(Self::Lesson(text));
         }
-        Ok(Self::Recording(Box::new(Saved::read(file)?)))
+        Ok(Self::Recording(Box::new(Saved::read_decoded(file, decoded)?)))
     }
 }
 
@@ -163,18 +171,12 @@ mod tests {
                 .replace("say: ", "say: „Größe“ – ")
                 .replace("hint: ", "hint: „Größe“ – ");
             let lesson = Lesson::check(&text).unwrap();
-            let in_1252 = text
-                .replace('„', "\u{84}")
-                .replace('“', "\u{93}")
-                .replace('–', "\u{96}");
-            let in_1252: Vec<u8> = in_1252.chars().map(|char| u8::try_from(char).unwrap()).collect();
             let (first, rest) = text.split_once(':').unwrap();
             let capital = first[..1].to_uppercase() + &first[1..];
             for saved in [
                 format!("\u{feff}{text}").into_bytes(),
                 utf16(&text),
                 utf16(&text.replace('\n', "\r\n")),
-                in_1252,
                 text.replace('\n', "\r").into_bytes(),
                 text.replace(':', " :").into_bytes(),
                 format!("{capital}:{rest}").into_bytes(),
@@ -205,6 +207,10 @@ mod tests {
             (
                 &b"name;votes\nA;3\n"[..],
                 "not a recording, a lesson or an incident: it begins with \"name;votes\"",
+            ),
+            (
+                b"chapter: one\nsay: gr\xf6\xdfe",
+                "line 2 contains invalid UTF-8: save the file as UTF-8",
             ),
             (b"", "is empty"),
             (b"\x89PNG\r\n\x1a\n\0", "not a text file"),

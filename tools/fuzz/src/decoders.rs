@@ -95,8 +95,8 @@ pub fn link(bytes: &[u8]) {
 /// Fuzzes files in any text encoding, with a recording or a link somewhere in the text.
 pub fn outside(bytes: &[u8]) {
     let _ = Saved::read(bytes);
-    if let Ok(text) = text_file::prose(bytes) {
-        assert_eq!(text_file::text(text.as_bytes()).as_deref(), Ok(&*text));
+    if let Ok(text) = text_file::text(bytes) {
+        assert_eq!(text_file::check(text.as_bytes(), &text), Ok(text));
     }
 }
 

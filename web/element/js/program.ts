@@ -1,5 +1,5 @@
 // Loads the WebAssembly module once for all clusters of a page.
-import start, { Cluster, decode, speak } from "./program/raftarium.js";
+import start, { Cluster, checkText, speak } from "./program/raftarium.js";
 
 export type { Cluster } from "./program/raftarium.js";
 
@@ -98,4 +98,4 @@ export async function createCluster({ nodes, seed, writing, raft, run, scene, le
   return cluster;
 }
 
-export { decode, speak };
+export { checkText, speak };

@@ -1,5 +1,5 @@
 // The element <raft-cluster>: a living Raft cluster in the middle of a text.
-import { type Cluster, type Options, type Raft, type Scene, createCluster, decode, load, speak } from "./program.js";
+import { type Cluster, type Options, type Raft, type Scene, checkText, createCluster, load, speak } from "./program.js";
 import type { Change, LessonState, NodeState, State } from "./program/raftarium.js";
 import css from "./style.js";
 
@@ -453,7 +453,12 @@ export class RaftCluster extends Base {
 async function fetchText(address: string): Promise<string> {
   const answer = await fetch(address);
   if (!answer.ok) throw new Error(`${address}: ${answer.status}`);
-  return decode(new Uint8Array(await answer.arrayBuffer()));
+  const bytes = new Uint8Array(await answer.arrayBuffer());
+  // Unlike `text()`, a reader obeys a byte-order mark.
+  const reader = new FileReader();
+  reader.readAsText(new Blob([bytes]));
+  await new Promise((done) => reader.addEventListener("loadend", done));
+  return checkText(bytes, String(reader.result));
 }
 
 if (globalThis.customElements && !customElements.get("raft-cluster")) customElements.define("raft-cluster", RaftCluster);

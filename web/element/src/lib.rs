@@ -72,10 +72,10 @@ pub fn speak_language(language: &str) {
     });
 }
 
-/// Returns the text of a lesson file, in any encoding that the page accepts.
-#[wasm_bindgen]
-pub fn decode(file: &[u8]) -> Result<String, JsError> {
-    Ok(text_file::prose(file).map_err(error)?.into_owned())
+/// Returns the text to which the browser has decoded a lesson file, unless the file is in another encoding.
+#[wasm_bindgen(js_name = checkText)]
+pub fn check_text(file: &[u8], decoded: &str) -> Result<String, JsError> {
+    text_file::check(file, decoded).map_err(error)
 }
 
 #[wasm_bindgen]

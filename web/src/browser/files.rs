@@ -1,7 +1,8 @@
 //! Files that the user opens or saves, and the clipboard. The browser may refuse access to any of them.
 
 use crate::browser::window;
-use js_sys::{Array, Function, Promise, Reflect, Uint8Array};
+use gloo_file::futures::{read_as_bytes, read_as_text};
+use js_sys::{Array, Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlElement, Url};
@@ -15,9 +16,11 @@ pub fn dragged(event: &DragEvent) -> Option<web_sys::DataTransfer> {
         .then_some(transfer)
 }
 
-pub async fn read(file: File) -> Option<Vec<u8>> {
-    let bytes = JsFuture::from(file.array_buffer()).await.ok()?;
-    Some(Uint8Array::new(&bytes).to_vec())
+/// Returns the bytes of a file, and their text as UTF-8, or as UTF-16 if they have its byte-order mark.
+pub async fn read(file: File) -> Option<(Vec<u8>, String)> {
+    // A reader would obey an encoding in the file's type.
+    let blob = gloo_file::Blob::from(file.slice().ok()?);
+    Some((read_as_bytes(&blob).await.ok()?, read_as_text(&blob).await.ok()?))
 }
 
 /// Creates a file with this text and MIME type.

@@ -120,8 +120,7 @@ impl Mapping {
     /// # Errors
     /// The text is not a mapping. The error says where.
     pub fn parse(text: &str) -> Result<Self, String> {
-        toml::from_str(text.trim_start_matches('\u{feff}'))
-            .map_err(|error| error.to_string().trim_end().to_owned())
+        toml::from_str(text).map_err(|error| error.to_string().trim_end().to_owned())
     }
 
     /// Returns this mapping with lines to fill in, and the messages that were not understood.

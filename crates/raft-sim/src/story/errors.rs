@@ -268,11 +268,12 @@ impl Localized for LinkError {
 impl Localized for NotText {
     fn german(&self) -> String {
         match self {
-            Self::Binary => "das ist keine Textdatei".into(),
+            Self::Binary => {
+                "das ist keine Textdatei in UTF-8: Wenn es Text ist, speichere ihn als UTF-8".into()
+            }
             Self::Encoding { line } => {
                 format!("Zeile {line} enthält ungültiges UTF-8: Speichere die Datei als UTF-8")
             }
-            Self::Utf16 => "die Datei ist beschädigtes UTF-16: Speichere sie als UTF-8".into(),
         }
     }
 }

@@ -343,16 +343,14 @@ fn lesson_file(test: &str, content: impl AsRef<[u8]>) -> String {
 }
 
 #[test]
-fn lesson_opens_as_a_link_whatever_its_encoding() {
+fn lesson_in_utf_8_or_utf_16_opens_as_a_link() {
     let windows = CHAPTER.replace('\n', "\r\n");
     let utf16 = format!("\u{feff}{windows}");
-    let utf16 = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let latin1 = CHAPTER.chars().map(|char| u8::try_from(char).expect("Latin-1"));
+    let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
     for (file, text) in [
         (CHAPTER.into(), CHAPTER),
         (CHALLENGE.into(), CHALLENGE),
-        (utf16, &windows),
-        (latin1.collect::<Vec<u8>>(), CHAPTER),
+        (utf16, CHAPTER),
     ] {
         let path = lesson_file("open-lesson", file);
         let mut server = PageServer::without_browser(&format!("open {path} --port 0"));

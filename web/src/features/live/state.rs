@@ -201,7 +201,7 @@ impl Live {
         if let Some(file) = response.as_ref().ok().filter(|file| Trace::is_trace(file)) {
             self.connection = None;
             lab.change(|_, modes| modes.real.end_live());
-            let opened = trace::open(file).map_err(|error| lab.show_error(error));
+            let opened = trace::open(&String::from_utf8_lossy(file)).map_err(|error| lab.show_error(error));
             return opened.map_or(Reply::RENDER, |request| {
                 Reply::from(Request::ShowAll).and(request)
             });

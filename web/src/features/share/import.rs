@@ -23,8 +23,8 @@ pub enum Msg {
     Dropped(Option<FileList>),
     /// A file was chosen in the file dialog.
     FileChosen,
-    /// The content of a file, or `None` if the browser could not read it.
-    FileRead(Option<Vec<u8>>),
+    /// The bytes of a file and their text, or `None` if the browser could not read it.
+    FileRead(Option<(Vec<u8>, String)>),
 }
 
 pub struct Import {
@@ -60,8 +60,8 @@ impl Import {
                     input.set_value("");
                 }
             }
-            Msg::FileRead(bytes) => {
-                match parse(bytes) {
+            Msg::FileRead(file) => {
+                match parse(file) {
                     Ok(request) => return Reply::from(Request::ShowAll).and(request),
                     Err(error) => lab.show_error(error),
                 }
@@ -117,13 +117,13 @@ impl Import {
 }
 
 /// Returns the request that opens the content of a file: a lesson, a recording, an incident or a trace.
-fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
-    let bytes = bytes.ok_or_else(|| i18n::UNREADABLE_FILE.to_owned())?;
+fn parse(file: Option<(Vec<u8>, String)>) -> Result<Request, String> {
+    let (bytes, text) = file.ok_or_else(|| i18n::UNREADABLE_FILE.to_owned())?;
     if Incident::is_incident(&bytes) {
         return Ok(Request::OpenIncident(bytes));
     }
-    if Trace::is_trace(&bytes) {
-        return trace::open(&bytes);
+    if Trace::is_trace(text.as_bytes()) {
+        return trace::open(&text);
     }
     if bytes.len() > Recording::BYTES_MAX {
         return Err(i18n::file_too_large(
@@ -132,7 +132,7 @@ fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
         ));
     }
     Ok(
-        match File::read(&bytes).map_err(|error| i18n::error_text(&error))? {
+        match File::read_decoded(&bytes, &text).map_err(|error| i18n::error_text(&error))? {
             File::Lesson(text) => Request::go_to(Place::Lesson(LessonLink { text, stop: None })),
             File::Recording(saved) => Request::OpenSaved(saved),
         },

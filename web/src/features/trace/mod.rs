@@ -12,12 +12,9 @@ use std::rc::Rc;
 ///
 /// # Errors
 /// The file is damaged, or from a later version.
-pub fn open(bytes: &[u8]) -> Result<Request, String> {
-    let text = std::str::from_utf8(bytes)
-        .ok()
-        .filter(|text| text.len() <= Trace::BYTES_MAX);
-    let (text, trace) =
-        (text.and_then(|text| Some((text, read(text)?)))).ok_or_else(|| texts::UNREADABLE.to_owned())?;
+pub fn open(text: &str) -> Result<Request, String> {
+    let trace = (text.len() <= Trace::BYTES_MAX).then(|| read(text)).flatten();
+    let trace = trace.ok_or_else(|| texts::UNREADABLE.to_owned())?;
     storage::save_trace(text);
     Ok(Request::OpenTrace(trace))
 }
@@ -28,7 +25,7 @@ pub fn restore() -> Option<Rc<Trace>> {
 }
 
 fn read(text: &str) -> Option<Rc<Trace>> {
-    let json = js_sys::JSON::parse(text.trim_start_matches('\u{feff}')).ok()?;
+    let json = js_sys::JSON::parse(text).ok()?;
     let trace = serde_wasm_bindgen::from_value::<Trace>(json).ok()?;
     trace.is_valid().then(|| Rc::new(trace))
 }

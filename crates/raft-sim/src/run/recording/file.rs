@@ -38,6 +38,14 @@ impl Saved {
     /// # Errors
     /// Returns an error if the file is not a valid recording or link.
     pub fn read(file: &[u8]) -> Result<Self, FileError> {
+        Self::read_decoded(file, &text_file::decode(file))
+    }
+
+    /// Like [`Self::read`], for a file that has been [decoded](text_file::decode) already.
+    ///
+    /// # Errors
+    /// Returns an error if the file is not a valid recording or link.
+    pub fn read_decoded(file: &[u8], decoded: &str) -> Result<Self, FileError> {
         if file.len() > Recording::BYTES_MAX {
             return Err(bytes::too_large(file).into());
         }
@@ -46,7 +54,7 @@ impl Saved {
         if file.first() == Some(&bytes::VERSION) {
             return Ok(packed()?);
         }
-        match text_file::text(file) {
+        match text_file::check(file, decoded) {
             Ok(text) => Self::from_text(&text),
             Err(error) => match packed() {
                 // The checksum is correct, so this is a packed recording with an unsupported version.

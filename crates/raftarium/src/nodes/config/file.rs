@@ -20,11 +20,10 @@ impl Config {
 }
 
 fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, String> {
-    let text = decode(bytes);
-    let text = text.trim_start_matches('\u{feff}');
+    let text = &*raft_sim::text_file::decode(bytes);
     if text.contains('\0') {
         // The parser would quote it, and it may be a backup with the store's values.
-        return Err("it is not a text file, so it cannot be the config file".to_owned());
+        return Err("it is not a text file in UTF-8: if it is the config file, save it as UTF-8".to_owned());
     }
     let config_directory = path.parent().unwrap_or(Path::new("."));
     let extension = path.extension().unwrap_or_default();
@@ -116,17 +115,6 @@ fn pasted_character(text: &str) -> Option<String> {
         }
     }
     None
-}
-
-/// Decodes UTF-8, or UTF-16 as Windows PowerShell writes it. Other bytes become U+FFFD.
-fn decode(bytes: &[u8]) -> String {
-    let unit = match bytes {
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => u16::from_be_bytes,
-        _ => return String::from_utf8_lossy(bytes).into_owned(),
-    };
-    let units: Vec<_> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-    String::from_utf16_lossy(&units)
 }
 
 /// Bytes of another encoding, such as Latin-1, do no harm in a comment. In a password or a path, a guess would.
@@ -353,11 +341,10 @@ mod tests {
     #[test]
     fn config_in_utf_16_is_the_same_as_in_utf_8() {
         let text = format!("password = \"Schlüssel\"\r\n{NODE}");
-        for mark in ["", "\u{feff}"] {
-            for order in [u16::to_le_bytes, u16::to_be_bytes] {
-                let bytes: Vec<_> = format!("{mark}{text}").encode_utf16().flat_map(order).collect();
-                assert_eq!(toml(bytes).unwrap(), toml(&text).unwrap());
-            }
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            let bytes: Vec<_> = format!("\u{feff}{text}").encode_utf16().flat_map(order).collect();
+            assert_eq!(toml(&bytes).unwrap(), toml(&text).unwrap());
+            assert!(toml(&bytes[2..]).unwrap_err().contains("save it as UTF-8"));
         }
     }
 
