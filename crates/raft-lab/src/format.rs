@@ -75,23 +75,15 @@ pub fn shortened(text: &str, max_chars: usize) -> String {
     start.chain(['\u{2026}']).collect()
 }
 
-/// Changes the first letter to upper case. Only the letters of English and German are supported, because the
-/// Unicode tables would make the download larger.
+/// Changes the first letter to upper case.
 pub fn with_capital(text: &str) -> String {
-    let mut text = text.to_owned();
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    } else if let Some(capital) = capital(&text) {
-        text.replace_range(..2, capital);
-    }
-    text
-}
-
-/// Returns the capital form of an umlaut at the start of a text. Both forms are two bytes long.
-fn capital(text: &str) -> Option<&'static str> {
-    let umlauts = [("\u{e4}", "\u{c4}"), ("\u{f6}", "\u{d6}"), ("\u{fc}", "\u{dc}")];
-    let umlaut = umlauts.into_iter().find(|(small, _)| text.starts_with(small));
-    umlaut.map(|(_, capital)| capital)
+    let mut chars = text.chars();
+    chars
+        .next()
+        .into_iter()
+        .flat_map(char::to_uppercase)
+        .chain(chars)
+        .collect()
 }
 
 /// Formats an error as a sentence, with a capital letter and a full stop.
@@ -126,7 +118,6 @@ mod tests {
     fn first_letter_of_a_text_is_capitalized() {
         assert_eq!(with_capital("it is"), "It is");
         assert_eq!(with_capital(""), "");
-        assert_eq!(with_capital("\u{e9}t\u{e9}"), "\u{e9}t\u{e9}");
         assert_eq!(with_capital("\u{fc}bergibt"), "\u{dc}bergibt");
     }
 

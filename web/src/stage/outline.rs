@@ -5,8 +5,8 @@
 
 use crate::ui::geometry::{Point, push_decimal};
 
-/// The cosine and the sine of 6 degrees, the step in which arcs are drawn.
-const STEP_COS_SIN: (f64, f64) = (0.994_521_9, 0.104_528_5);
+/// The step in which arcs are drawn.
+const STEP_RADIANS: f64 = 6_f64.to_radians();
 /// Limit for the number of steps in an arc. A full circle has 60 steps.
 const STEPS_MAX: usize = 61;
 /// The maximum corner radius where the outline narrows between two nodes.
@@ -126,15 +126,9 @@ const fn minus(a: Point, b: Point) -> Point {
     Point::new(a.x - b.x, a.y - b.y)
 }
 
-/// Adds an arc around `middle`. `from` and `to` are relative to `middle`. The function rotates a point in
-/// small steps and does not compute sines: the browser's sine function would need slow calls to JavaScript,
-/// and Rust's sine function would make the download larger.
+/// Adds an arc around `middle`. `from` and `to` are relative to `middle`.
 fn arc(corners: &mut Vec<Point>, middle: Point, from: Point, to: Point, clockwise: bool) {
-    let (cos, sin) = if clockwise {
-        STEP_COS_SIN
-    } else {
-        (STEP_COS_SIN.0, -STEP_COS_SIN.1)
-    };
+    let (sin, cos) = if clockwise { STEP_RADIANS } else { -STEP_RADIANS }.sin_cos();
     let ahead = |at: Point| (at.x * to.y - at.y * to.x) * sin;
     let mut at = from;
     let steps = if from.distance(to) < 0.1 { 0 } else { STEPS_MAX };

@@ -227,15 +227,6 @@ pub fn push_decimal(text: &mut String, value: f64, decimals: u32) {
     };
 }
 
-/// The sine and the cosine of an angle. The browser version calls JavaScript, because Rust's functions would
-/// make the download larger.
-pub fn sin_cos(angle: f64) -> (f64, f64) {
-    #[cfg(target_arch = "wasm32")]
-    return (js_sys::Math::sin(angle), js_sys::Math::cos(angle));
-    #[cfg(not(target_arch = "wasm32"))]
-    angle.sin_cos()
-}
-
 /// Formats a number with at most `decimals` decimals.
 pub fn decimal(value: f64, decimals: u32) -> String {
     let mut text = String::new();

@@ -221,15 +221,7 @@ fn rank(words: &[&str], label: &str, synonyms: &str, help: &str) -> Option<u8> {
 
 /// Converts a text to lower case, and hyphens to dashes, because the names of links contain dashes.
 fn folded(text: &str) -> String {
-    text.chars()
-        .map(|letter| {
-            if letter == '-' {
-                '\u{2013}'
-            } else {
-                terms::lower_case(letter)
-            }
-        })
-        .collect()
+    text.to_lowercase().replace('-', "\u{2013}")
 }
 
 #[cfg(test)]

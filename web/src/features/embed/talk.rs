@@ -104,7 +104,7 @@ fn speed(speed: Value) -> Result<HostRequest, HostRequestError> {
         Value::Text(text) => {
             // No valid speed has more than 64 characters, so a longer text is not parsed.
             let short = Some(text.as_str()).filter(|text| text.len() <= 64);
-            let decimal = |text: &str| decimal(text.trim()).map(fraction);
+            let decimal = |text: &str| text.trim().parse().ok().map(fraction);
             let speed = short.and_then(|text| {
                 let speed = Speed::parse(text).ok();
                 speed.or_else(|| Speed::parse(&decimal(text)?).ok())
@@ -116,14 +116,6 @@ fn speed(speed: Value) -> Result<HostRequest, HostRequestError> {
     speed
         .map(HostRequest::Speed)
         .ok_or_else(|| HostRequestError::BadSpeed(shown(&text)))
-}
-
-/// Parses a number such as 0.5. The standard library's parser would add 14 KB to the download.
-fn decimal(text: &str) -> Option<f64> {
-    let (whole, decimals) = text.split_once('.')?;
-    let digits: u32 = format!("{whole}{decimals}").parse().ok()?;
-    let scale = 10_u32.checked_pow(u32::try_from(decimals.len()).ok()?)?;
-    Some(f64::from(digits) / f64::from(scale))
 }
 
 /// Converts a number to the simplest equal fraction, such as 0.5 to 1/2. If the denominator would be greater

@@ -2,7 +2,7 @@
 
 use crate::stage::layout::ring::Ring;
 use crate::stage::layout::{CROWN_HEIGHT, GAP, LabelDetail, MARGIN, Position, RIM_WIDTH, Side, count_as_f64};
-use crate::ui::geometry::{Point, Rect, sin_cos};
+use crate::ui::geometry::{Point, Rect};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
 /// With this many nodes or more, they have equal distances instead of equal angles, and their labels point
@@ -71,7 +71,7 @@ impl Plan {
         // The size of the ring depends on the angles of its nodes, and the angles on the shape of the ring.
         for _ in 0..2 {
             let angles = Self::angles(count, rx, ry, upright);
-            let nodes: Vec<(Point, Side, Rect)> = (angles.into_iter().map(sin_cos))
+            let nodes: Vec<(Point, Side, Rect)> = (angles.into_iter().map(f64::sin_cos))
                 .map(|(sin, cos)| {
                     let side = Self::side(count, sin, cos, area.width() / self.label_width(Side::Below));
                     (Point::new(cos, sin), side, self.extent(side, is_tucked(cos)))

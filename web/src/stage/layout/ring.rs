@@ -13,12 +13,10 @@ pub(crate) struct Ring {
 
 impl Ring {
     const SEGMENT_COUNT: usize = 360;
-    /// The cosine and the sine of the angle of one part. They are constants for speed: a layout tries many
-    /// rings, and each sine would be a call from WebAssembly to JavaScript.
-    const STEP_COS_SIN: (f64, f64) = (0.999_847_695_156_391_2, 0.017_452_406_437_283_51);
 
     pub(crate) fn new(rx: f64, ry: f64) -> Self {
-        let (cos, sin) = Self::STEP_COS_SIN;
+        // Each part is one degree.
+        let (sin, cos) = 1_f64.to_radians().sin_cos();
         // A point on the unit circle, which `rx` and `ry` stretch to the ellipse.
         let mut at = Point::new(0.0, -1.0);
         let (mut arc_lengths, mut whole) = (vec![0.0], 0.0);

@@ -18,16 +18,6 @@ pub(super) type Term = u32;
 /// The terms that can stand for a word of a question, with their weights. The word's own term is the first.
 pub(super) type Meanings = Vec<(Term, f32)>;
 
-/// Converts English and German letters to lower case. The Unicode tables would make the download larger.
-pub(super) fn lower_case(letter: char) -> char {
-    match letter {
-        '\u{c4}' => '\u{e4}',
-        '\u{d6}' => '\u{f6}',
-        '\u{dc}' => '\u{fc}',
-        other => other.to_ascii_lowercase(),
-    }
-}
-
 /// Returns the words that carry meaning, in lower case, and whether each has a capital inside.
 fn words(text: &str) -> Vec<(String, bool)> {
     let is_in_word = |letter: char| {
@@ -42,7 +32,7 @@ fn words(text: &str) -> Vec<(String, bool)> {
         let mut lower: String = word
             .trim_matches(['.', '\u{a7}'])
             .chars()
-            .map(lower_case)
+            .flat_map(char::to_lowercase)
             .collect();
         let counts = match lower.parse::<u64>() {
             Ok(_) => previous.is_empty() || word.starts_with('\u{a7}') || is_in(NUMBERED, &previous),
