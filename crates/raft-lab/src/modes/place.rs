@@ -3,6 +3,7 @@
 use crate::format::decoded;
 use crate::modes::LISTED;
 use crate::modes::proof::Proof;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use raft_lessons::LessonLink;
 use raft_sim::given::{Table, TableError};
 use raft_sim::{Index, NodeId};
@@ -53,6 +54,12 @@ pub enum Watched {
     /// The run that leads from empty logs to the table.
     History,
 }
+
+const ESCAPED_IN_TABLE: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b',')
+    .remove(b'/')
+    .remove(b':')
+    .remove(b'-');
 
 /// The end of an address that opens the answer to how its table could arise.
 pub(crate) const HISTORY_SUFFIX: &str = "&history";
@@ -149,13 +156,7 @@ impl LogsPlace {
 
     fn fragment(&self) -> String {
         let mut fragment = if self.rows.is_empty() { "logs" } else { "logs/" }.to_owned();
-        for byte in self.rows.bytes() {
-            if byte.is_ascii_alphanumeric() || b",/:-".contains(&byte) {
-                fragment.push(byte.into());
-            } else {
-                fragment += &format!("%{byte:02x}");
-            }
-        }
+        fragment.extend(utf8_percent_encode(&self.rows, ESCAPED_IN_TABLE));
         for question in &self.questions {
             fragment += match question {
                 Question::Winners => "&winners",

@@ -1,6 +1,7 @@
 //! The route: what is in sight as a value, with its address and its form in the browser's history.
 
 use crate::command::Command;
+use crate::format::decoded;
 use crate::i18n::Language;
 use crate::modes::place::{HISTORY_SUFFIX, Place};
 use crate::modes::presentation::Section;
@@ -118,7 +119,7 @@ impl Route {
             ("chapters", None) => route = FullPage::Chapters.into(),
             ("summary", None) => route = FullPage::Strip(StripOf::Run).into(),
             ("glossary", word) => {
-                route.overlay = Some(glossary_at(&word.unwrap_or_default().replace("%20", " ")));
+                route.overlay = Some(glossary_at(&decoded(word.unwrap_or_default())));
             }
             ("rules", rule) => {
                 route = Place::Lab.into();
@@ -269,7 +270,7 @@ fn glossary_at(word: &str) -> Overlay {
 
 /// Finds the section that has this name in the header, in either language, such as `lab` or `Break%20Raft`.
 fn section_named(fragment: &str) -> Option<Section> {
-    let name = fragment.replace("%20", " ").replace('-', " ");
+    let name = decoded(fragment).replace('-', " ");
     Section::ALL.into_iter().find(|section| {
         let label = Command::for_section(*section).label();
         [Language::English, Language::German]
