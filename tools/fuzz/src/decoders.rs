@@ -35,11 +35,7 @@ pub const TARGETS: &[Target] = &[
 /// Computes a CRC-32 checksum. The targets add valid checksums to their inputs, because the fuzzer cannot
 /// guess them.
 fn crc(bytes: &[u8]) -> u32 {
-    !bytes.iter().fold(u32::MAX, |sum, byte| {
-        (0..8).fold(sum ^ u32::from(*byte), |sum, _| {
-            (sum >> 1) ^ (0xedb8_8320 & 0_u32.wrapping_sub(sum & 1))
-        })
-    })
+    crc::Crc::<u32>::new(&crc::CRC_32_ISO_HDLC).checksum(bytes)
 }
 
 /// Puts the format version (1) and a valid checksum in front of `rest`.

@@ -10,21 +10,15 @@ pub(crate) fn word(word: &str) -> String {
     }
 }
 
-fn is_plain(word: &str, punctuation: &str) -> bool {
-    let is_allowed = |character: char| character.is_alphanumeric() || punctuation.contains(character);
-    !word.is_empty() && word.chars().all(is_allowed)
-}
-
 fn for_unix(word: &str) -> String {
-    if is_plain(word, "-_./=:,+@%") {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
+    // No argument of a program has a NUL.
+    shlex::try_quote(word).unwrap_or_default().into_owned()
 }
 
 /// cmd.exe knows only double quotes. The program that it starts takes backslashes literally, except before a quote.
 fn for_windows(word: &str) -> String {
-    if is_plain(word, r"-_./:+\") {
+    let is_plain = |character: char| character.is_alphanumeric() || r"-_./:+\".contains(character);
+    if !word.is_empty() && word.chars().all(is_plain) {
         return word.to_owned();
     }
     let parts = word.split('"').map(|part| {
@@ -48,7 +42,7 @@ mod tests {
     #[test]
     fn printed_path_can_be_pasted_into_a_shell() {
         assert_eq!(path(Path::new("/tmp/a-b.json")), "/tmp/a-b.json");
-        assert_eq!(path(Path::new("my runs/it's.json")), r"'my runs/it'\''s.json'");
+        assert_eq!(path(Path::new("my runs/it's.json")), r#""my runs/it's.json""#);
         assert_eq!(path(Path::new("-x.json")), "./-x.json");
     }
 
