@@ -490,3 +490,43 @@ fn send(words: &[&str]) -> Option<Send> {
         },
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::parse;
+
+    #[test]
+    fn damaged_script_is_refused_or_has_a_step_for_each_line() {
+        let exams = concat!(
+            include_str!("../../exams/commit.toml"),
+            include_str!("../../exams/elections.toml"),
+            include_str!("../../exams/replication.toml"),
+            include_str!("../../exams/snapshots.toml"),
+        );
+        let scripts = Vec::from_iter(
+            exams
+                .split("script = \"\"\"")
+                .skip(1)
+                .filter_map(|rest| rest.split("\"\"\"").next()),
+        );
+        let is_step = |line: &&str| {
+            let line = line.split('#').next().unwrap().trim();
+            !line.is_empty()
+                && !["why: ", "hint: ", "see: "]
+                    .iter()
+                    .any(|key| line.starts_with(key))
+        };
+        let lines = |script: &str| script.lines().filter(is_step).count();
+        sweep::for_seeds(40_000, |rng| {
+            let script = scripts[rng.usize(..scripts.len())];
+            assert_eq!(parse(script).map(|steps| steps.len()), Ok(lines(script)));
+            let damaged = sweep::damaged_text(rng, script);
+            assert!(
+                parse(&damaged)
+                    .ok()
+                    .is_none_or(|steps| steps.len() == lines(&damaged)),
+                "{damaged}"
+            );
+        });
+    }
+}

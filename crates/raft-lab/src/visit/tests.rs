@@ -1,6 +1,7 @@
 //! Tests of addresses, entries and stored runs, in a browser of their own.
 
 mod browser;
+mod damage;
 mod walk;
 
 use super::layout::Overlay;

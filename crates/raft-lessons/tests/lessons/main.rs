@@ -3,6 +3,7 @@
 
 mod challenges;
 mod chapters;
+mod damage;
 mod faq;
 mod faults;
 mod figure_2;

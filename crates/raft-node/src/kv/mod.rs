@@ -14,6 +14,8 @@
 mod apply;
 #[doc(hidden)]
 pub mod backup;
+#[cfg(test)]
+mod codec_tests;
 mod commands;
 mod gauges;
 mod header;

@@ -313,6 +313,55 @@ mod tests {
         }
     }
 
+    fn any_commands(rng: &mut sweep::Rng) -> (Vec<u8>, Vec<Vec<u8>>) {
+        let (mut out, mut commands) = (Buffer::default(), Vec::new());
+        for _ in 0..rng.u8(1..4) {
+            let words = Vec::from_iter((0..rng.u8(1..5)).map(|_| sweep::bytes(rng, 12)));
+            commands.push(words.join(&b'|'));
+            if rng.bool() {
+                write_reply(
+                    &Reply::List(words.into_iter().map(Reply::Bytes).collect()),
+                    2,
+                    &mut out,
+                );
+            } else {
+                for word in words {
+                    let escapes = word.iter().map(|byte| format!("\\x{byte:02x}"));
+                    out.push(format!("\"{}\" ", String::from_iter(escapes)).as_bytes());
+                }
+                out.push(b"\r\n");
+            }
+        }
+        (out.front().to_vec(), commands)
+    }
+
+    #[test]
+    fn any_commands_are_read_back_in_pieces_of_any_size() {
+        sweep::for_seeds(20_000, |rng| {
+            let (bytes, commands) = any_commands(rng);
+            assert_eq!(
+                parse(&bytes, rng.usize(1..=bytes.len()), rng.bool()),
+                Ok(commands)
+            );
+        });
+    }
+
+    #[test]
+    fn any_bytes_give_the_same_commands_in_pieces_and_reserve_no_more_than_has_arrived() {
+        sweep::for_seeds(50_000, |rng| {
+            let (valid, _) = any_commands(rng);
+            let bytes = sweep::damaged(rng, &valid);
+            let whole = parse(&bytes, bytes.len().max(1), true);
+            assert_eq!(parse(&bytes, rng.usize(1..9), true).ok(), whole.ok());
+
+            let (mut parser, mut input) = (Parser::default(), Buffer::default());
+            input.push(&bytes);
+            while let Ok(Some(_)) = parser.next(&mut input, true) {}
+            let Command { bytes: held, ends } = &parser.command;
+            assert!(held.capacity().max(ends.capacity()) <= 2 * (bytes.len() + INITIAL_CAPACITY));
+        });
+    }
+
     #[test]
     fn inline_commands_are_split_as_in_redis() {
         let lines = b"PING\r\n  set  \"a b\\x41\\n\\\"\" 'c\\'\\n' \"\"\n";

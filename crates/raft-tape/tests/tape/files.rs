@@ -62,3 +62,48 @@ fn encoded_feed_can_be_decoded() {
     };
     assert!(Feed::decode(&feed.encode()).as_ref() == Ok(&feed));
 }
+
+/// Reads all that a page or `raftarium incident` reads of these chunks.
+fn read(chunks: &[Chunk]) {
+    for chunk in chunks {
+        let _ = (chunk.node(), chunk.steps(), chunk.without_commands());
+    }
+}
+
+#[test]
+fn any_tape_and_incident_is_read_back_and_damage_causes_no_panic() {
+    sweep::for_seeds(60, |rng| {
+        let mut cluster = Cluster::start(rng.u64(..), LARGE_TAPE_BYTES);
+        cluster.run(rng.u64(1..3));
+        let pieces = read_since(&cluster.host(1).tape, Instant::ZERO);
+        let missing = vec![Missing {
+            node: NodeId(rng.u32(..)),
+            why: "\u{e4}".repeat(rng.usize(..200)),
+        }];
+        let (core, saved) = (rng.u32(..) >> rng.u8(..32), rng.u64(..) >> rng.u8(..64));
+        let incident = Incident {
+            core,
+            saved,
+            pieces,
+            missing,
+        };
+        let (file, tape) = (incident.encode(), Chunk::encode_all(&incident.pieces));
+        assert!(Incident::decode(&file).as_ref() == Ok(&incident));
+        assert!(Chunk::decode_all(&tape).as_ref() == Ok(&incident.pieces));
+        let first = &incident.pieces[0];
+        for _ in 0..200 {
+            let state = first.state.as_ref().map(|state| sweep::damaged(rng, state));
+            let steps = sweep::damaged(rng, &first.steps[..first.steps.len().min(300)]);
+            read(&[Chunk {
+                state,
+                steps,
+                ..first.clone()
+            }]);
+        }
+        for _ in 0..10 {
+            read(&Chunk::decode_all(&sweep::damaged(rng, &tape)).unwrap_or_default());
+            let damaged = Incident::decode_up_to(&sweep::damaged(rng, &file), 1 << 20);
+            read(&damaged.map(|incident| incident.pieces).unwrap_or_default());
+        }
+    });
+}

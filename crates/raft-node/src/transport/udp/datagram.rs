@@ -172,6 +172,27 @@ mod tests {
     }
 
     #[test]
+    fn in_any_order_a_datagram_opens_once_unless_it_is_damaged_or_late() {
+        sweep::for_seeds(400, |rng| {
+            let (mut sealer, mut opener) = pair();
+            let contents = Vec::from_iter((0..300).map(|_| sweep::bytes(rng, CONTENT_BYTES_MAX)));
+            let sent = Vec::from_iter(contents.iter().map(|content| sealer.seal(content)));
+            let mut arrived = std::collections::BTreeSet::new();
+            for newest in 0..sent.len() {
+                let number = rng.usize(newest.saturating_sub(140)..=newest);
+                let mut datagram = match rng.u8(..4) {
+                    0 => sweep::damaged(rng, &sent[number]),
+                    _ => sent[number].clone(),
+                };
+                let is_late = arrived.last().is_some_and(|highest| number + 128 <= *highest);
+                let opens = datagram == sent[number] && !is_late && arrived.insert(number);
+                assert!(sent[number].len() <= DATAGRAM_BYTES_MAX);
+                assert_eq!(opener.open(&mut datagram), opens.then_some(&contents[number][..]));
+            }
+        });
+    }
+
+    #[test]
     fn tampered_datagrams_are_refused() {
         let (mut sealer, mut opener) = pair();
         let sent = sealer.seal(b"vote");

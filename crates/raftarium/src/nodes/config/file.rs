@@ -518,6 +518,56 @@ mod tests {
     }
 
     #[test]
+    fn any_ini_file_is_read_as_it_was_meant_and_damage_causes_no_panic() {
+        let read = |bytes: &[u8]| parse(bytes, Path::new("/missing/raft.ini"), None);
+        sweep::for_seeds(10_000, |rng| {
+            let symbols: Vec<_> = (0..rng.u8(..8))
+                .map(|_| ["=", ":", ";", " #", "\\", "[", "\u{e4}"][rng.usize(..7)])
+                .collect();
+            let password = format!("a{}z", symbols.concat());
+            let ports = Vec::from_iter((1..=rng.u16(1..6)).map(|node| (node, 100 * node + rng.u16(..100))));
+            let mut lines = vec![
+                "[Cluster]".to_owned(),
+                format!("Password={password}"),
+                "[Nodes]".to_owned(),
+            ];
+            lines.extend(ports.iter().map(|(node, _)| format!("Node{node}=N{node}")));
+            lines.extend(
+                ports
+                    .iter()
+                    .flat_map(|(node, port)| [format!("[Node.N{node}]"), format!("Port={port}")]),
+            );
+            let (mut text, end) = (
+                ["", "\u{feff}"][rng.usize(..2)].to_owned(),
+                ["\n", "\r\n", "\r"][rng.usize(..3)],
+            );
+            for line in lines {
+                let remark = if line.starts_with("Password") {
+                    ""
+                } else {
+                    ["", " ; a", "\t# b=1"][rng.usize(..3)]
+                };
+                let line = line.replacen('=', ["=", " = ", ": "][rng.usize(..3)], 1);
+                text.extend([
+                    ["", "  "][rng.usize(..2)],
+                    &line,
+                    remark,
+                    end,
+                    ["", end][rng.usize(..2)],
+                ]);
+            }
+            let config = read(text.as_bytes()).unwrap();
+            assert_eq!(config.password, Some(password), "{text}");
+            let addresses = config.nodes.values().map(|node| node.raft.clone());
+            assert!(
+                addresses.eq(ports.iter().map(|(_, port)| format!("127.0.0.1:{port}"))),
+                "{text}"
+            );
+            let _ = read(&sweep::damaged(rng, text.as_bytes()));
+        });
+    }
+
+    #[test]
     fn empty_password_counts_as_none() {
         assert_eq!(toml(format!("password = \"\"\n{NODE}")).unwrap().password, None);
     }
