@@ -5,5 +5,10 @@
 //! the stored inputs in `regressions/`.
 
 mod decoders;
+mod files;
+mod server;
 
 pub use decoders::*;
+pub use files::{lesson, store};
+use raft_node::kv;
+pub use server::resp;

@@ -125,3 +125,18 @@ fn damaged_snapshot_is_refused_or_gives_a_store_that_works() {
         }
     });
 }
+
+#[test]
+fn inputs_of_the_fuzzer_cause_no_panic() {
+    let files = std::fs::read_dir(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../tools/fuzz/regressions/store"
+    ))
+    .unwrap();
+    let opened = files
+        .map(|file| std::fs::read(file.unwrap().path()).unwrap())
+        .filter(|bytes| {
+            KeyValue::default().restore(&mut &bytes[..]).is_ok() || Backup::read(&bytes[..]).is_ok()
+        });
+    assert!(opened.count() >= 2);
+}
