@@ -898,8 +898,9 @@ const AREAS: Record<string, Checks> = {
       await shows(page, '[data-moments="2"]');
       await user.press("drop-moment");
       await user.write("field:moment", "All calm");
-      expect((await download(page, () => user.press("save-moments"))).bytes.toString()).toContain("say: All calm\nwait: event 122");
+      expect((await download(page, () => user.press("save-moments"))).bytes.toString()).toMatch(/wait: event 122 .*\ndone: All calm/);
       await user.press("play-moments");
+      await user.press("course-continue");
       await says(page, "[data-tour] [data-caption]", "All calm");
     },
   },

@@ -70,8 +70,10 @@ test("the logs of the lab are edited, and run from there in the lab", async ({ l
   await expect(field(lab)).toHaveValue(/^A: .*(\n.*){4}$/);
   const text = "<i>Zoë: 1 1 4\nB: 1 1\nC: -";
   await field(lab).fill(text);
-  await expect(page).toHaveURL(/#logs\/%3ci%3eZo%c3%ab:1,1,4\/1,1\/-$/);
+  await expect(page).toHaveURL(/#logs\/%3Ci%3EZo%C3%AB:1,1,4\/1,1\/-$/);
   await lab.command("run-from-here").click();
+  await lab.expectPaused();
+  await lab.command("play").click();
   await lab.leader();
   await expect(page.locator("[data-place][aria-current]")).toHaveText("Lab");
   await lab.command("back-to-table").click();

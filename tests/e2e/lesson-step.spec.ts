@@ -1,5 +1,6 @@
 // From the sentence of a lesson to its step and back, and what a lecturer needs.
 import { type Locator, type Page } from "@playwright/test";
+import { download } from "./download.ts";
 import { expect, findings, type Lab, long, test, travel } from "./lab.ts";
 import { letFramesPass } from "./waits.ts";
 
@@ -90,3 +91,55 @@ for (const [width, height, pixels] of [[1366, 650, 16], [1920, 1080, 26], [1024,
     }
     expect(await findings(lab)).toEqual([]);
   });
+
+test("a look at a step survives a reload, and leaves the lab as it was", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", nodes: 7 });
+  await lab.nodeCommand("G", "stop");
+  await page.evaluate(() => void (location.hash = "gallery/late-vote/rule-on"));
+  await expect(lab.command("open-in-lab")).toHaveText("Show step: A ignores");
+  await lab.command("open-in-lab").click();
+  await page.reload();
+  await expect(says(page)).toContainText("A ignores a vote reply from B");
+  await lab.command("back-to-lesson").click();
+  await expect(course(page)).toHaveAttribute("data-stop", "rule-on");
+  await page.locator('[data-place="lab"]').click();
+  await expect(lab.node("G")).toHaveAttribute("data-state", "stopped");
+  await expect(lab.command("back-to-lesson")).toHaveCount(0);
+});
+
+test("a lecture on log repair is prepared, saved, and played in another profile", async ({ lab, page, browser }) => {
+  await page.goto("./#logs/1,1,2,2/1,1/1,1,3,3/1");
+  await lab.command("run-from-here").click();
+  await page.keyboard.press("*");
+  await lab.nodeCommand("C", "time-out");
+  for (const moment of ["C becomes leader", "C tries A again", "A replaces"]) {
+    await expect(async () => {
+      await lab.command("step").click();
+      await expect(says(page)).toContainText(moment, { timeout: 1 });
+    }).toPass({ intervals: [0], timeout: 60_000 });
+    await page.keyboard.press("*");
+  }
+  await page.reload();
+  await lab.command("share").click();
+  const fields = page.locator('[data-field="moment"]');
+  await expect(fields).toHaveCount(4);
+  const texts = ["Four logs [before] the repair.", "C wins.", "Watch nextIndex[A] fall.", "word ".repeat(37).trim()];
+  for (const [number, text] of texts.entries()) await fields.nth(number).fill(text);
+  await expect(page.locator(".field-remark").last()).toHaveText("37 words. A lesson shows only the first 30.");
+  expect(await findings(lab)).toEqual([]);
+  const { name, bytes } = await download(page, () => lab.command("save-moments").click());
+
+  const profile = await browser.newContext();
+  const student = await profile.newPage();
+  await student.goto(new URL("./#lab", page.url()).href);
+  await student.locator('[data-field="file"]').setInputFiles({ name, mimeType: "text/plain", buffer: bytes });
+  const next = student.locator('[data-command="course-continue"]');
+  for (const [number, text] of texts.entries()) {
+    await expect(course(student)).toHaveAttribute("data-stop", `moment-${number + 1}`);
+    await expect(course(student)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
+    await expect(student.locator(".course-caption")).toContainText(text.slice(0, 149));
+    await expect(student.locator('[data-node][data-role="leader"]')).toHaveCount(Math.min(number, 1));
+    await next.click();
+  }
+  await profile.close();
+});
