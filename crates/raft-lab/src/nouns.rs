@@ -100,7 +100,7 @@ pub(crate) fn plain_names(nodes: &[NodeId]) -> String {
 
 fn list(nodes: &[NodeId], name: fn(NodeId) -> String) -> String {
     let mut nodes = nodes.to_vec();
-    raft_sim::sort_few(&mut nodes, |node| *node);
+    nodes.sort_unstable();
     and(language(), &Vec::from_iter(nodes.into_iter().map(name)))
 }
 

@@ -8,7 +8,7 @@ use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch}
 use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
 use crate::playback::clock::Speed;
-use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
+use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp};
 use std::cmp::Reverse;
 
 /// Name and version of the format.
@@ -73,9 +73,7 @@ pub(crate) fn write(
     let (current, speed) = (history.branches().current(), playback.speed());
     let playing = playback.playing() || playback.waits_for_reader();
     let mut branches = Vec::from_iter(history.branches().all());
-    sort_few(&mut branches, |branch| {
-        Reverse((branch.id == current, branch.used(), branch.id))
-    });
+    branches.sort_by_key(|branch| Reverse((branch.id == current, branch.used(), branch.id)));
     let mut left = SAVED_CHARS_MAX;
     let mut chosen: Vec<(&Branch, String)> = Vec::new();
     for branch in branches {
@@ -86,7 +84,7 @@ pub(crate) fn write(
             chosen.push((branch, encoded));
         }
     }
-    sort_few(&mut chosen, |(branch, _)| branch.id);
+    chosen.sort_by_key(|(branch, _)| branch.id);
     let position_of = |id: BranchId| chosen.iter().position(|(branch, _)| branch.id == id);
     let (here, cluster) = (position_of(current)?, history.cluster());
     let event = cluster.journal().end().0.checked_sub(1);

@@ -175,7 +175,7 @@ impl LessonAction {
             }
             Self::Partition(side) => {
                 let mut group = side.iter().map(find).collect::<Result<Vec<_>, _>>()?;
-                raft_sim::sort_few(&mut group, |node| *node);
+                group.sort_unstable();
                 group.dedup();
                 vec![Action::Partition { groups: vec![group] }]
             }

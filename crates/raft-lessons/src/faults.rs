@@ -18,7 +18,7 @@ pub struct Faults(pub(crate) Vec<Fault>);
 
 impl Faults {
     pub(crate) fn in_order(mut faults: Vec<Fault>) -> Self {
-        raft_sim::sort_few(&mut faults, |fault| fault.line);
+        faults.sort_by_key(|fault| fault.line);
         Self(faults)
     }
 

@@ -93,8 +93,6 @@ pub use settings::{
 pub use sorted::SortedMap;
 pub use story::export;
 
-#[doc(hidden)]
-pub use raft::sort::sort_few;
 pub use raft::{
     self, Event, Index, Instant, LogId, MessageKind, Micros, NodeId, Role, RuleSet, Rules, Status, Term,
     Timer,

@@ -223,8 +223,6 @@ pub mod random;
 mod role;
 mod rpc;
 mod snapshot;
-#[doc(hidden)]
-pub mod sort;
 mod status;
 mod time;
 mod variant;

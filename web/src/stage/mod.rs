@@ -328,13 +328,12 @@ impl Stage {
             );
             if wide { at.x } else { at.y }
         };
-        // The bits of positive numbers have their order.
-        raft_sim::sort_few(&mut groups, |group| {
-            let [first, second] = self
-                .client_sides
-                .map(|node| node.is_some_and(|node| group.contains(&node)));
-            (!first, second, along(group).max(0.0).to_bits())
-        });
+        let side = |group: &[usize]| {
+            let [first, second] =
+                (self.client_sides).map(|node| node.is_some_and(|node| group.contains(&node)));
+            (!first, second)
+        };
+        groups.sort_by(|a, b| side(a).cmp(&side(b)).then(along(a).total_cmp(&along(b))));
         Layout::new(count, size, areas, &groups)
     }
 

@@ -10,7 +10,7 @@ use crate::Selection;
 use crate::command::topics::Topic;
 use crate::command::{Command, Facts, TABLE};
 use crate::texts::{SELECT_CLIENT, select_link, select_node};
-use raft_sim::{NodeId, node_name, sort_few};
+use raft_sim::{NodeId, node_name};
 use texts::SYNONYMS;
 
 /// Maximum number of results for one or more words.
@@ -107,7 +107,7 @@ pub fn search(typed: &str, facts: &Facts, topics: &[Topic]) -> Vec<Hit> {
     if words.is_empty() {
         found.retain(|(_, hit)| matches!(hit.choice, Choice::Command(_)));
     }
-    sort_few(&mut found, |(rank, _)| *rank);
+    found.sort_by_key(|(rank, _)| *rank);
     let count = if words.is_empty() {
         found.len()
     } else {
@@ -172,9 +172,10 @@ fn offer_topics(typed: &str, words: &[&str], facts: &Facts, topics: &[Topic], fo
         }
     }
     answers.retain(|answer| by_title(&topics[answer.document]).is_none());
-    // Scores are positive, so their bits have their order.
-    sort_few(&mut answers, |answer| {
-        (!answer.is_definition, !answer.score.to_bits())
+    answers.sort_by(|a, b| {
+        b.is_definition
+            .cmp(&a.is_definition)
+            .then(b.score.total_cmp(&a.score))
     });
     // A task has the words of a question by chance, so a challenge is first only if it lists the question.
     let explains =

@@ -1,7 +1,7 @@
 //! Finds the in-flight messages, so that the user can select them in order of arrival.
 
 use crate::selection::{Selected, Selection};
-use raft_sim::{Cluster, Instant, MessageId, Observed, sort_few};
+use raft_sim::{Cluster, Instant, MessageId, Observed};
 
 /// Returns the in-flight messages with their arrival times. Messages that have arrived at a paused node are not
 /// included.
@@ -24,7 +24,7 @@ impl Selected {
     /// `forward` is `false`.
     pub fn next_message(&self, cluster: &Cluster, forward: bool) -> Option<MessageId> {
         let mut messages: Vec<_> = in_flight(cluster).collect();
-        sort_few(&mut messages, |message| *message);
+        messages.sort_unstable();
         let count = messages.len();
         let selected = self.message(cluster);
         let here = messages.iter().position(|(_, name)| Some(*name) == selected);

@@ -70,9 +70,9 @@ pub(crate) fn groups(
         groups.push(joined.concat());
     }
     for group in &mut groups {
-        raft_sim::sort_few(group, |node| *node);
+        group.sort_unstable();
     }
-    raft_sim::sort_few(&mut groups, |group| group.first().copied());
+    groups.sort_by_key(|group| group.first().copied());
     groups
 }
 

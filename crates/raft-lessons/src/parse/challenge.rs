@@ -129,7 +129,7 @@ impl Draft {
                     self.allowed.push(kind);
                 }
                 // Sorted, so that the page shows the kinds of moves in the same order for every challenge.
-                raft_sim::sort_few(&mut self.allowed, |kind| *kind);
+                self.allowed.sort_unstable();
             }
             "learned" => header::text(self.learned.get_or_insert_default(), line)?,
             "hint" => match line.language {

@@ -19,7 +19,7 @@ pub(super) fn situation(cluster: &Cluster, subject: NodeId) -> u64 {
     for (place, core) in standings.iter_mut().zip(cores()) {
         *place = standing(core, reference, committed.unwrap_or_default());
     }
-    crate::sort_few(&mut standings, |standing| *standing);
+    standings.sort_unstable();
     standings.iter().fold(0, |all, one| all << STANDING_BITS | one)
 }
 

@@ -2,7 +2,6 @@
 
 use crate::quorum::{self, VoteResult};
 use crate::random::mix;
-use crate::sort::sort_few;
 use crate::{ClusterId, ConfigurationError, Index, Instant, NodeId, Round, Rules};
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -78,7 +77,7 @@ impl Configuration {
                     most: Self::MEMBERS_MAX,
                 });
             }
-            sort_few(list, |id| *id);
+            list.sort_unstable();
             if list.contains(&NodeId::ZERO) {
                 return Err(ConfigurationError::NodeZero);
             }
@@ -171,7 +170,7 @@ impl Configuration {
             return self.voters.clone();
         }
         let mut all: Vec<_> = self.voters.iter().chain(&self.outgoing).copied().collect();
-        sort_few(&mut all, |id| *id);
+        all.sort_unstable();
         all.dedup();
         all
     }
@@ -182,7 +181,7 @@ impl Configuration {
         let mut all = self.all_voters();
         if !self.learners.is_empty() {
             all.extend(&self.learners);
-            sort_few(&mut all, |id| *id);
+            all.sort_unstable();
         }
         all
     }

@@ -1,7 +1,6 @@
 //! Majorities: the number of votes or copies that a decision needs.
 
 use crate::Index;
-use crate::sort::sort_few;
 
 /// Returns the size of the smallest majority of this many voters.
 #[must_use]
@@ -89,7 +88,7 @@ pub(crate) fn reached_by<T: Ord + Copy>(
         return unbounded;
     }
     let pick = |sorted: &mut [T]| {
-        sort_few(sorted, |value| *value);
+        sorted.sort_unstable();
         sorted
             .get(sorted.len().saturating_sub(needed))
             .copied()

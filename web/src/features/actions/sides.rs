@@ -36,7 +36,7 @@ pub fn proposed_side(nodes: &[NodeId], leader: Option<NodeId>) -> Vec<NodeId> {
     let first = nodes.iter().position(|node| Some(*node) == leader).unwrap_or(0);
     let count = (nodes.len().saturating_sub(1) / 2).max(1);
     let mut side: Vec<NodeId> = nodes.iter().copied().cycle().skip(first).take(count).collect();
-    raft_sim::sort_few(&mut side, |node| *node);
+    side.sort_unstable();
     side
 }
 

@@ -7,7 +7,7 @@ use raft_lab::Lab;
 use raft_lab::format::shortened;
 use raft_lab::history::branches::{Branch, BranchId, Branches, divergence_so_far};
 use raft_lab::history::walk::Difference;
-use raft_sim::{Instant, Run, sort_few};
+use raft_sim::{Instant, Run};
 
 /// Maximum number of lanes. The other branches have no lane, and the page shows how many there are.
 pub const LANES_MAX: usize = 2;
@@ -97,9 +97,7 @@ impl LanesView {
         position: impl Fn(Instant) -> f64,
     ) -> Self {
         let mut others: Vec<&Branch> = branches.others().collect();
-        sort_few(&mut others, |branch| {
-            (beside != Some(branch.id), std::cmp::Reverse(branch.used()))
-        });
+        others.sort_by_key(|branch| (beside != Some(branch.id), std::cmp::Reverse(branch.used())));
         let more = others.len().saturating_sub(LANES_MAX);
         let lanes = others.into_iter().take(LANES_MAX).filter_map(|branch| {
             let run = branch.run()?;

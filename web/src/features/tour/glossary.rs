@@ -7,14 +7,13 @@ use crate::i18n::{self, language};
 use crate::ui::dialogs::Dialog;
 use raft_lab::modes::chapter::tour::{self, TOUR};
 use raft_lessons::{Chapter, GLOSSARY, Word};
-use raft_sim::sort_few;
 use yew::prelude::*;
 
 /// Lists all words in alphabetical order. The word `selected` is marked and has the focus.
 pub fn glossary(selected: Option<&'static str>, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
     let chapters: Vec<Chapter> = (0..TOUR.len()).filter_map(tour::chapter).collect();
     let mut all: Vec<&Word> = GLOSSARY.iter().collect();
-    sort_few(&mut all, |word| word.called(language()).to_lowercase());
+    all.sort_by_key(|word| word.called(language()).to_lowercase());
     let row = |word: &Word| {
         let first = chapters
             .iter()

@@ -7,7 +7,7 @@ mod tests;
 
 use crate::history::moments::Moment;
 use crate::texts;
-use raft_sim::{Action, Run, Stamp, sort_few};
+use raft_sim::{Action, Run, Stamp};
 
 /// Identifies a branch while the page is open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -253,7 +253,7 @@ impl Branches {
     /// Restores the branches that were set aside.
     pub(crate) fn restore_set_aside(&mut self) {
         self.all.append(&mut self.aside);
-        sort_few(&mut self.all, |branch| branch.id);
+        self.all.sort_by_key(|branch| branch.id);
         self.evict_excess();
     }
 

@@ -3,7 +3,6 @@
 use super::Question;
 use super::mistakes::Mistake;
 use raft_sim::raft::random::mix;
-use raft_sim::sort_few;
 
 /// In this many questions of a round, a common wrong rule gives another answer than the right one.
 const TRAPS: usize = 7;
@@ -129,7 +128,7 @@ impl Plan {
         let mut order: Vec<_> = (0..Self::QUESTIONS).map(|number| (rng.next(), number)).collect();
         // Its own numbers must not be a part of another question's sequence.
         let own_seed = mix(order[number].0, 2);
-        sort_few(&mut order, |(key, _)| *key);
+        order.sort_by_key(|(key, _)| *key);
         let mut rng = Rng(own_seed);
         let is_trap = order[..TRAPS].iter().any(|(_, trap)| *trap == number);
         let trap = is_trap.then(|| rng.pick(Mistake::of(kind)));

@@ -168,7 +168,7 @@ impl Measurement {
             None => elected,
         };
         let mut last_contact: Vec<_> = self.nodes.iter().map(last_contact).collect();
-        raft::sort::sort_few(&mut last_contact, |at| *at);
+        last_contact.sort_unstable();
         // With five nodes, the result is the third latest time, because the leader and two followers are a
         // majority.
         let needed = raft::quorum::majority(last_contact.len());

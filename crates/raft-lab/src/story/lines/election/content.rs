@@ -303,7 +303,7 @@ impl Election {
         }
         let reach = |node: NodeId| {
             let mut reach = network.reach(node);
-            raft_sim::sort_few(&mut reach, |node| *node);
+            reach.sort_unstable();
             reach
         };
         let first = reach(candidates[0]);
