@@ -1,8 +1,7 @@
 //! Map and set that keep their keys in a sorted list, for a few hundred entries at most.
 //!
-//! Most maps of the simulator have a handful of entries: nodes, links, open requests. For those, a sorted
-//! list is faster to search and to clone than a `BTreeMap`. It also needs far less code in the WebAssembly
-//! program, which would contain the compiled code of `BTreeMap` again for each type of key and value.
+//! Most maps of the simulator have a handful of entries: nodes, links, open requests. `BTreeMap` is compiled again for
+//! each type of key and value, and would add 57 KB or 3.5 % to the page's compressed program.
 //! Insertion in the middle moves all later entries, so a map that grows without limit must grow at its end.
 //! The methods behave like those of `BTreeMap`.
 

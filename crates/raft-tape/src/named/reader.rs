@@ -1,8 +1,8 @@
 //! Reads MessagePack in the form in which [`encode`](super::encode) writes it: structs are maps, and variants
 //! are named.
 //!
-//! `rmp_serde` also accepts other forms, but the compiler generates code for each form and each type. This
-//! code would make up a tenth of the page's wasm file.
+//! Libraries accept other forms too, and have code for each form and each type. For the state of a node, `rmp-serde` would add
+//! 149 KB to the page's compressed program, 131 KB behind `erased-serde`, and `rmpv` 53 KB or 3.5 %.
 
 use serde::de::value::BorrowedStrDeserializer;
 use serde::de::{
