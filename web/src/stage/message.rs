@@ -374,8 +374,18 @@ impl MessageSvg {
         if self.overhang > 0.0
             && let Some([begins, ends]) = way(mark, layout)
         {
-            let shift = self.overhang * (1.0 - 2.0 * mark.along);
-            set_number(&self.after, "x", shift * direction(begins, ends).x);
+            let Point { x, y } = direction(begins, ends);
+            let (below_upper, sideways) = if y < 0.0 {
+                (1.0 - mark.along, -x)
+            } else {
+                (mark.along, x)
+            };
+            let shift = match y.abs() > 0.3 {
+                // On a slanting link, only the upper disc is level with the text.
+                true => (self.overhang + 1.5 * SIGN_WIDTH) * (3.5 - 4.0 * below_upper).clamp(0.0, 1.0),
+                false => self.overhang * (1.0 - 2.0 * below_upper),
+            };
+            set_number(&self.after, "x", shift * (2.0 * sideways).clamp(-1.0, 1.0));
         }
     }
 
