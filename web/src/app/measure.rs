@@ -24,7 +24,7 @@ const PHONE_TOOLBAR_HEIGHT: f64 = 44.0;
 const BARE_TOP_INSET: f64 = 4.0;
 
 /// The number of nodes, and what else decides how much of the stage is covered.
-pub(super) type Framing = (u32, [bool; 14]);
+pub(super) type Framing = (u32, [bool; 15]);
 
 /// Returns the room of the caption in the lab of a phone, in pixels: four lines, or five if they are short.
 /// app/phone-lab.css has the same numbers.
@@ -45,6 +45,7 @@ impl App {
             self.visit.lab.presentation().section == Section::Cards,
             self.visit.lab.is_in_lesson(),
             self.visit.lab.is_in_chapter(),
+            tour::has_low_panel(&self.visit.lab),
             self.visit.layout.slides,
             self.is_newcomer(),
             self.is_editing(),

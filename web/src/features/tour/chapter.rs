@@ -107,7 +107,8 @@ pub(crate) fn chapter_view(
     let turn = onpress.reform(|forward: bool| if forward { Press::Continue } else { Press::Back });
     let [onpointerdown, onpointerup, onpointercancel] = swipe.handlers(&turn);
     html! {
-        <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
+        <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-low={is_low(guide, number).then_some("true")}
+             data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
              data-progress={match at.progress { Progress::Waits => "waits", Progress::Tries => "tries", Progress::Done => "done" }}>
             <div class="course-says">
                 if at.stop == 0 && stop.exercise.is_none() && stop.predict.is_none() {
@@ -143,6 +144,14 @@ pub(crate) fn chapter_view(
             { progress_view(guide, number, at, onpress) }
         </div>
     }
+}
+
+/// Returns `true` for a chapter of the tour with five nodes and no exercise. A phone gives the room of one to its ring.
+pub(crate) fn is_low(guide: &Guide, number: Option<usize>) -> bool {
+    let chapter = guide.chapter();
+    number.is_some()
+        && chapter.settings.nodes == 5
+        && chapter.stops.iter().all(|stop| stop.exercise.is_none())
 }
 
 pub(super) fn title(guide: &Guide, number: Option<usize>) -> String {
@@ -190,7 +199,7 @@ fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress:
         <div class="course-task">
             <p>{ rich_text(&exercise.task, onpress) }
                 { " " }
-                if done { <b>{ words::DONE.now() }</b> } else if at.showing { <b data-showing="">{ words::SHOWING.now() }</b> } else { { tools } }
+                if done { <b>{ format!(" {}", words::DONE) }</b> } else if at.showing { <b data-showing="">{ words::SHOWING.now() }</b> } else { { tools } }
                 if hint.is_some() && !at.is_hint_shown { { " " }{ button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) } }
             </p>
             if at.lacks_majority { <p class="quiet" data-no-majority="">{ words::NO_MAJORITY.now() }</p> }
@@ -222,7 +231,7 @@ fn question_view(predict: &Prediction, at: &LessonPosition, onpress: &Callback<P
         <div class="course-ask" role="group" aria-label={predict.question.plain(language())}>
             <p>
                 { rich_text(&predict.question, onpress) }
-                { for is_correct.map(|right| html! { <>{ " " }<b class="course-judged">{ if right { words::RIGHT } else { words::WRONG }.now() }</b></> }) }
+                { for is_correct.map(|right| html! { <b class="course-judged">{ format!(" {}", if right { words::RIGHT } else { words::WRONG }) }</b> }) }
             </p>
             <span class="course-answers">{ for predict.answers.iter().enumerate().map(answer) }</span>
         </div>

@@ -7,7 +7,7 @@ use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::chapter::switch;
-use crate::features::tour::chapter::{Buttons, chapter_view, lesson_view, step_button, tools};
+use crate::features::tour::chapter::{Buttons, chapter_view, is_low, lesson_view, step_button, tools};
 use crate::features::tour::view::Press;
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
@@ -180,9 +180,18 @@ pub fn has_form(lab: &Lab) -> bool {
     !lab.presentation().hides_command_field
 }
 
+/// Returns `true` if the sentence of the open chapter needs less room on a low phone.
+pub fn has_low_panel(lab: &Lab) -> bool {
+    (lab.modes().chapter()).is_some_and(|open| is_low(open.guide(), open.number()))
+}
+
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.
 pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
     match (lab.is_in_chapter(), compact) {
+        (true, true) if has_low_panel(lab) && window_height() < 760.0 => Insets {
+            top: 52.0,
+            bottom: 254.0,
+        },
         (true, _) => sentence_insets(compact),
         (false, false) => Insets {
             top: 58.0,
