@@ -59,6 +59,10 @@ pub fn play_scene(
     shown: Option<ShownScene>,
 ) -> Option<(ShownScene, SceneNodes)> {
     let PreparedScene { run, scene_nodes } = scene.stage_with(Variant::of(lab.cluster())).ok()?;
+    // The way back leads to the user's own run.
+    if lab.history().look().is_some() {
+        lab.go_home();
+    }
     let shown = shown.filter(|shown| shown.is_untouched(lab.history()));
     let here = ReturnPoint {
         run: lab.branches().current(),
