@@ -255,9 +255,12 @@ impl Caption {
     #[must_use]
     pub fn pieces_and_nouns(&self, language: Language) -> Vec<(Piece<'_>, bool)> {
         let text = self.written(language);
-        let (mut pieces, mut plain_from, mut from) = (Vec::new(), 0, 0);
+        let mut pieces = Vec::new();
+        let mut plain_from = 0;
+        let mut from = 0;
         while let Some(open) = text[from..].find('[').map(|found| from + found) {
-            let (before, after) = (&text[plain_from..open], &text[open + 1..]);
+            let before = &text[plain_from..open];
+            let after = &text[open + 1..];
             from = open + 1;
             if after.starts_with('[') {
                 pieces.push((Piece::Plain(&text[plain_from..from]), false));

@@ -113,7 +113,8 @@ impl Guide {
         if is_open || stop.step == StepChoice::None {
             return None;
         }
-        let (mut ahead, names) = (run.clone(), self.names());
+        let mut ahead = run.clone();
+        let names = self.names();
         self.clone().skip(&mut ahead).ok()?;
         ahead.recollect();
         let cluster = ahead.cluster();
@@ -144,7 +145,8 @@ impl Guide {
 fn waits_for(condition: &Condition, record: &Record, cluster: &Cluster, names: &NodeNames) -> bool {
     condition.parts.iter().any(|part| match part {
         ConditionPart::Happened { who, what, .. } => {
-            let (who, what) = (who.clone(), *what);
+            let who = who.clone();
+            let what = *what;
             EventPattern { who, what }.matches(record, cluster, names)
         }
         ConditionPart::Because(because) => because.explains(record, cluster, names),

@@ -141,7 +141,8 @@ impl Reader {
             line: first.number,
             ..Stop::default()
         };
-        let (mut exercise, mut step) = (Draft::default(), None);
+        let mut exercise = Draft::default();
+        let mut step = None;
         let mut answers: Vec<(Caption, Option<Condition>)> = Vec::new();
         let mut question: Option<(Caption, usize)> = None;
         for line in lines {

@@ -17,7 +17,8 @@ pub fn store(bytes: &[u8]) {
         store.freeze()(&mut bytes).expect("memory takes any bytes");
         bytes
     };
-    let (written, mut again) = (snapshot(&store), KeyValue::default());
+    let written = snapshot(&store);
+    let mut again = KeyValue::default();
     again
         .restore(&mut &written[..])
         .expect("a written snapshot opens");

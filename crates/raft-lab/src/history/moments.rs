@@ -99,7 +99,8 @@ impl History {
             return false;
         };
         let says = Some(on_one_line(caption)).filter(|says| !says.is_empty());
-        let (at, says) = (self.now(), says.unwrap_or_else(|| WATCH.into()));
+        let at = self.now();
+        let says = says.unwrap_or_else(|| WATCH.into());
         moments.insert(position, Moment { event, at, says });
         self.branches.set_moments(moments);
         true
@@ -107,14 +108,16 @@ impl History {
 
     /// Writes the moments as a lesson file, and checks that it opens. It fails only if the run is too long.
     pub fn moments_as_lesson(&self) -> Result<String, String> {
-        let (recording, event) = (self.run.recording(), None);
+        let recording = self.run.recording();
+        let event = None;
         let link = Link { recording, event }.to_fragment();
         let link = link.map_err(|error| i18n::error_text(&error))?;
         let mut text = format!("chapter: kept-moments\ntitle: {TITLE}\nsummary: {SUMMARY}\nrun: {link}\n");
         let first_event = self.run.copy_at(self.run.start()).cluster().journal().end();
         let mut played = 0;
         for (number, moment) in (1..).zip(self.moments()) {
-            let (sentence, millis) = (Caption::escaped(&moment.sentence()), moment.millis());
+            let sentence = Caption::escaped(&moment.sentence());
+            let millis = moment.millis();
             text += &format!("\nstop: moment-{number}\n");
             if moment.event < first_event && millis == 0 {
                 text += &format!("say: {sentence}\n");

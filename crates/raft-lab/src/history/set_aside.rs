@@ -56,7 +56,8 @@ impl History {
     pub(crate) fn begin_lesson(&mut self, run: Run, name: &str) {
         self.stop_comparing();
         let stays = !self.has_runs_aside() && self.is_worth_keeping() && !self.is_idle();
-        let (wall, note) = (self.wall.take(), std::mem::take(&mut self.note));
+        let wall = self.wall.take();
+        let note = std::mem::take(&mut self.note);
         let (before, current) = (self.replace(run), self.branches.current());
         if let Some(own) = &mut self.own {
             own.look = None;

@@ -37,7 +37,8 @@ pub(crate) fn look_at_step(parts: &mut Parts, modes: &Modes) -> bool {
         return false;
     };
     let run = parts.history.run_mut();
-    let (place, now) = (run.place(), run.cluster().now());
+    let place = run.place();
+    let now = run.cluster().now();
     if chapter.guide().progress() != Progress::Tries {
         drop(chapter.guide().clone().skip(run));
     }

@@ -64,7 +64,8 @@ fn any_request_is_read_back_and_so_is_one_that_damage_has_made() {
 fn any_store(rng: &mut Rng) -> KeyValue {
     let mut store = KeyValue::default();
     for index in 1..rng.u64(1..40) {
-        let (key, value) = (vec![rng.u8(..4); rng.usize(..20)], sweep::bytes(rng, 150));
+        let key = vec![rng.u8(..4); rng.usize(..20)];
+        let value = sweep::bytes(rng, 150);
         let lifetime = rng.u32(1..100).to_string();
         let words: &[&[u8]] = match rng.u8(..4) {
             0 => &[b"DEL", &key],
@@ -85,7 +86,8 @@ fn snapshot(store: &KeyValue) -> Vec<u8> {
 #[test]
 fn any_snapshot_and_backup_is_read_back_in_pieces_of_any_size() {
     sweep::for_seeds(4_000, |rng| {
-        let (store, mut restored) = (any_store(rng), KeyValue::default());
+        let store = any_store(rng);
+        let mut restored = KeyValue::default();
         let bytes = snapshot(&store);
         restored.restore(&mut Pieces(&bytes, rng.fork())).unwrap();
         assert_eq!(
@@ -117,7 +119,8 @@ fn damaged_snapshot_is_refused_or_gives_a_store_that_works() {
         let valid = snapshot(&any_store(rng));
         let mut store = KeyValue::default();
         if store.restore(&mut &sweep::damaged(rng, &valid)[..]).is_ok() {
-            let (bytes, mut again) = (snapshot(&store), KeyValue::default());
+            let bytes = snapshot(&store);
+            let mut again = KeyValue::default();
             again.restore(&mut &bytes[..]).unwrap();
             assert_eq!(snapshot(&again), bytes);
             store.run(&[b"FLUSHALL"], store.index().saturating_add(1), 2_000);

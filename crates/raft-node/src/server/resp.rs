@@ -314,7 +314,8 @@ mod tests {
     }
 
     fn any_commands(rng: &mut sweep::Rng) -> (Vec<u8>, Vec<Vec<u8>>) {
-        let (mut out, mut commands) = (Buffer::default(), Vec::new());
+        let mut out = Buffer::default();
+        let mut commands = Vec::new();
         for _ in 0..rng.u8(1..4) {
             let words = Vec::from_iter((0..rng.u8(1..5)).map(|_| sweep::bytes(rng, 12)));
             commands.push(words.join(&b'|'));
@@ -354,7 +355,8 @@ mod tests {
             let whole = parse(&bytes, bytes.len().max(1), true);
             assert_eq!(parse(&bytes, rng.usize(1..9), true).ok(), whole.ok());
 
-            let (mut parser, mut input) = (Parser::default(), Buffer::default());
+            let mut parser = Parser::default();
+            let mut input = Buffer::default();
             input.push(&bytes);
             while let Ok(Some(_)) = parser.next(&mut input, true) {}
             let Command { bytes: held, ends } = &parser.command;

@@ -135,7 +135,8 @@ fn guess(text: String) -> Result<Reading, TableError> {
     let is_latex = text.contains('&') && text.contains('\\');
     let (mut rows, mut indexes, mut skipped) = (Vec::new(), None, Vec::new());
     let has_states = has_word_in(STOPPED_WORDS, &text);
-    let (mut previous, mut empty_cells) = (String::new(), None);
+    let mut previous = String::new();
+    let mut empty_cells = None;
     for (number, line) in (1..).zip(text.split(LINE_ENDS)) {
         let line = if is_latex {
             without_latex(line)

@@ -80,14 +80,16 @@ fn any_tape_and_incident_is_read_back_and_damage_causes_no_panic() {
             node: NodeId(rng.u32(..)),
             why: "\u{e4}".repeat(rng.usize(..200)),
         }];
-        let (core, saved) = (rng.u32(..) >> rng.u8(..32), rng.u64(..) >> rng.u8(..64));
+        let core = rng.u32(..) >> rng.u8(..32);
+        let saved = rng.u64(..) >> rng.u8(..64);
         let incident = Incident {
             core,
             saved,
             pieces,
             missing,
         };
-        let (file, tape) = (incident.encode(), Chunk::encode_all(&incident.pieces));
+        let file = incident.encode();
+        let tape = Chunk::encode_all(&incident.pieces);
         assert!(Incident::decode(&file).as_ref() == Ok(&incident));
         assert!(Chunk::decode_all(&tape).as_ref() == Ok(&incident.pieces));
         let first = &incident.pieces[0];

@@ -103,7 +103,8 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
     let mut progress = Progress::of(Some(runs), "runs");
     let mut results = Results::new(batch.plan.clone());
     for numbers in [batch.numbers.clone(), corners.clone()] {
-        let (done_before, events_before) = (results.totals.runs, results.totals.events);
+        let done_before = results.totals.runs;
+        let events_before = results.totals.events;
         let part = Batch {
             numbers,
             events_max: batch

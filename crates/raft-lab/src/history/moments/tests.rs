@@ -98,7 +98,8 @@ fn texts(lab: &Lab) -> Vec<&str> {
 fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
     let keep = |text: &str| Move::Keep(text.to_owned());
     let mut lab = lab(7);
-    let (wait, back) = (Move::Wait(400_000), Move::Back(100_000));
+    let wait = Move::Wait(400_000);
+    let back = Move::Back(100_000);
     for one in [
         &wait,
         &keep("one"),
@@ -111,7 +112,8 @@ fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
         make(&mut lab, one);
     }
     let saved = crate::saved::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
-    let (run, mut reloaded) = (lab.run().clone(), self::lab(1));
+    let run = lab.run().clone();
+    let mut reloaded = self::lab(1);
     reloaded.restore(saved, run);
     for mut lab in [lab, reloaded] {
         assert_eq!(texts(&lab), ["one", "prefers three"]);

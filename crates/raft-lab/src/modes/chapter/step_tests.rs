@@ -110,7 +110,8 @@ fn lab() -> Lab {
 }
 
 fn at(address: &str) -> Lab {
-    let (mut lab, (name, stop)) = (lab(), address.split_once('/').unwrap());
+    let mut lab = lab();
+    let (name, stop) = address.split_once('/').unwrap();
     begin(&mut lab, name, stop);
     lab
 }

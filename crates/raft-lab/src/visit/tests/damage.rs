@@ -56,7 +56,8 @@ fn any_address_and_entry_is_read_back_and_damage_causes_no_panic() {
 fn any_saved_lab_is_read_back_and_damage_causes_no_panic() {
     let new = |seed| Lab::new(Settings::plain(), seed, Speed::default()).unwrap();
     let restored = |text: &str| {
-        let (saved, mut lab) = (SavedRun::read(text)?, new(1));
+        let saved = SavedRun::read(text)?;
+        let mut lab = new(1);
         let mut run = Run::open(saved.recording()?).ok()?;
         saved.event.inspect(|event| _ = run.seek_event(*event));
         lab.restore(saved, run);

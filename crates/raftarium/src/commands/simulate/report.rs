@@ -55,7 +55,8 @@ fn print_situations(results: &Results) {
     let corners = runs.runs_with.of(CoverageMark::OrderLate) > 0;
     let is_expected = |mark: &CoverageMark| corners || !CoverageMark::OF_CORNERS.contains(mark);
     for mark in CoverageMark::ALL.into_iter().filter(is_expected) {
-        let (times, runs_with) = (runs.times.of(mark), runs.runs_with.of(mark));
+        let times = runs.times.of(mark);
+        let runs_with = runs.runs_with.of(mark);
         let (style, note) = if rare.contains(mark.name()) {
             (WARN, "  too rare")
         } else {
