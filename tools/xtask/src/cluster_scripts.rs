@@ -1,7 +1,6 @@
 //! Tests the scripts in docs/sharding.md, with fake versions of `srun` and `kubectl`.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
@@ -12,9 +11,13 @@ use crate::shell::root;
 fn bash(name: &str, program: &str, script: &str) -> std::io::Result<Command> {
     let directory: PathBuf = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
     fs::create_dir_all(&directory)?;
-    let file = directory.join(program);
-    fs::write(&file, format!("#!/bin/sh\n{script}\n"))?;
-    fs::set_permissions(&file, fs::Permissions::from_mode(0o755))?;
+    // A file that this process has written may be "busy": the child of another test can inherit it while it is open.
+    let write = r#"printf '#!/bin/sh\n%s\n' "$1" > "$0" && chmod +x "$0""#;
+    let mut shell = Command::new("sh");
+    shell
+        .args(["-c", write, program, script])
+        .current_dir(&directory)
+        .status()?;
     let path = std::env::var("PATH").unwrap_or_default();
     let mut bash = Command::new("bash");
     bash.env("PATH", format!("{}:{path}", directory.display()))
