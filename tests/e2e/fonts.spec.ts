@@ -5,7 +5,7 @@ import { expect, long, test } from "./lab.ts";
 const FONT = /\.woff2$/;
 const ROOT = new URL("../../", import.meta.url);
 /** The directories with the page's texts, as in web/fonts/make.py. */
-const SOURCES = ["web/src", "crates/raft-lab/src", "web/cards.txt", "crates/raft-lessons/chapters", "crates/raft-lessons/challenges", "crates/raft-sim/src/story"];
+const SOURCES = ["web/src", "crates/raft-lab/src", "crates/raft-narration/src", "web/cards.txt", "crates/raft-lessons/chapters", "crates/raft-lessons/challenges", "crates/raft-sim/src/story"];
 
 /** The characters beyond ASCII that people read in the page. */
 async function characters(): Promise<string[]> {

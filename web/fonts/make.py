@@ -20,7 +20,7 @@ from fontTools.varLib import instancer
 
 ROOT = Path(__file__).parents[2]
 # Where texts of the page are written.
-SOURCES = ["web/src", "crates/raft-lab/src", "web/cards.txt", "crates/raftarium-core/src", "crates/raft-sim/src", "crates/raft-lessons"]
+SOURCES = ["web/src", "crates/raft-lab/src", "crates/raft-narration/src", "web/cards.txt", "crates/raftarium-core/src", "crates/raft-sim/src", "crates/raft-lessons"]
 SIGNS = "–—‘’‚“”„•…−←↑→↓≠≤≥✓✗"
 # Inter keeps its optical sizes: headings are drawn finer than small print.
 FONTS = {

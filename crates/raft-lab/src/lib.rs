@@ -23,17 +23,8 @@ pub mod narration;
 pub mod playback;
 pub mod selection;
 
-// Functions of a run.
-pub mod conditions;
+// What the layers above share.
 pub mod scenes;
-pub mod story;
-pub mod strip;
-pub mod topology;
-
-// Language.
-pub mod format;
-pub mod i18n;
-pub mod nouns;
 pub mod texts;
 
 pub use crate::lab::Lab;

@@ -3,11 +3,11 @@
 //!
 //! The text contains the branches as recordings. Invalid text is ignored.
 
-use crate::conditions::variant::{Variant, without_choice};
 use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch};
 use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
 use crate::playback::clock::Speed;
+use raft_narration::conditions::variant::{Variant, without_choice};
 use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp};
 use std::cmp::Reverse;
 

@@ -4,7 +4,7 @@
 //! in every browser, and it can be shared as a link. The seeds are chosen so that the random timeouts and
 //! losses fit the scene.
 
-use crate::conditions::variant::Variant;
+use raft_narration::conditions::variant::Variant;
 use raft_sim::{
     Action, Cluster, Instant, LinkSettings, Micros, NodeId, OPENING_SEED, Observed, Role, Run, Running,
     Settings,

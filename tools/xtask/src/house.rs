@@ -34,9 +34,9 @@ impl Source {
         self.name.ends_with("tests.rs") || self.name.contains("/tests/")
     }
 
-    /// Returns the path below `src` in one of the two crates of the page.
+    /// Returns the path below `src` in one of the crates of the page.
     fn page_path(&self) -> Option<&str> {
-        let mut roots = ["web/src/", "crates/raft-lab/src/"].into_iter();
+        let mut roots = ["web/src/", "crates/raft-lab/src/", "crates/raft-narration/src/"].into_iter();
         roots.find_map(|root| self.name.strip_prefix(root))
     }
 

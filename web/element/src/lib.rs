@@ -14,13 +14,13 @@ use crate::names::{node, nodes};
 use crate::state::{NodeState, State};
 use raft_lab::actions::client;
 use raft_lab::actions::scene::play_scene;
-use raft_lab::conditions::deviations::Deviations;
-use raft_lab::conditions::variant::Variant;
 use raft_lab::modes::place::LogsPlace;
 use raft_lab::playback::clock::Speed;
-use raft_lab::topology::recipient::Recipient;
 use raft_lab::visit::start::{parse_seed, standard_settings};
 use raft_lab::{Lab, Selection};
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::link::Link;
 use raft_sim::{
     Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, letter, text_file,

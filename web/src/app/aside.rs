@@ -26,7 +26,7 @@ use crate::ui::icons::Icon;
 use crate::ui::translation;
 use raft_lab::command::Command;
 use raft_lab::history::compare::Side;
-use raft_lab::story::texts;
+use raft_narration::story::texts;
 use yew::prelude::*;
 
 fn panel(ctx: &Context<App>) -> Callback<side_panel::Msg> {

@@ -20,9 +20,9 @@ use crate::features::timeline::content::{TimelineView, timeline_of};
 use raft_lab::command::Facts;
 use raft_lab::narration::notices::Notice;
 use raft_lab::playback::clock::Speed;
-use raft_lab::story::caption::Caption;
-use raft_lab::story::feed::FeedView;
-use raft_lab::story::step::Step;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::feed::FeedView;
+use raft_narration::story::step::Step;
 use std::mem::discriminant;
 use std::rc::Rc;
 

@@ -36,12 +36,12 @@ use crate::ui::icons::Icon;
 use raft_lab::Selection;
 use raft_lab::command::Command;
 use raft_lab::command::search::Choice;
-use raft_lab::conditions::deviations::Deviations;
-use raft_lab::conditions::variant::Variant;
 use raft_lab::history::compare::Side;
 use raft_lab::modes::presentation::Section;
-use raft_lab::story::why::Question;
 use raft_lab::visit::layout::{FullPage, StripOf};
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::story::why::Question;
 use yew::prelude::*;
 
 impl App {

@@ -7,8 +7,8 @@ use crate::features::present::state as present;
 use crate::features::tour::announcement::announcement;
 use crate::features::tour::state::Tour;
 use raft_lab::modes::practice::RoundView;
-use raft_lab::story::caption::Caption;
 use raft_lab::{Lab, LessonPosition};
+use raft_narration::story::caption::Caption;
 use yew::Html;
 
 /// What the panel of the open lesson shows. The page is rendered again when this changes.

@@ -5,7 +5,7 @@ use crate::features::page::Page;
 use crate::features::request::Request;
 use crate::i18n::CONTINUE;
 use crate::ui::widgets::focus;
-use raft_lab::story::caption::Remedy;
+use raft_narration::story::caption::Remedy;
 use yew::prelude::*;
 
 pub fn remedy(page: &Page, remedy: Option<&Remedy>) -> Html {

@@ -1,8 +1,8 @@
 //! Texts for recordings, links to runs, invariants (the Raft invariants that are checked) and the search for runs.
 
 use crate::i18n::{Text, language};
-use raft_lab::format::with_capital;
-use raft_lab::say;
+use raft_narration::format::with_capital;
+use raft_narration::say;
 
 // ---- opening recordings ----
 

@@ -1,4 +1,4 @@
-//! The texts that several layers share, with those of `raft_lab::i18n`. Each feature has its own `texts`.
+//! The texts that several layers share, with those of `raft_narration::i18n`. Each feature has its own `texts`.
 
 mod instrument;
 pub mod live;
@@ -10,7 +10,7 @@ pub use crate::i18n::instrument::*;
 pub use crate::i18n::members::*;
 pub use crate::i18n::panels::*;
 pub use crate::i18n::stage::*;
-pub use raft_lab::i18n::*;
+pub use raft_narration::i18n::*;
 
 pub const NAME: &str = "Raftarium";
 

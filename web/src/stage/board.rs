@@ -40,9 +40,9 @@ use crate::stage::{browser_now, hues};
 use crate::ui::geometry::Rect;
 use raft_lab::Selection;
 use raft_lab::modes::focus::{Focus, Note};
-use raft_lab::nouns::Marked;
-use raft_lab::story::about::About;
 use raft_lessons::Sign;
+use raft_narration::nouns::Marked;
+use raft_narration::story::about::About;
 use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed, SortedMap, given};
 use web_sys::Element;
 

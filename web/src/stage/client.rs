@@ -7,7 +7,7 @@ use crate::stage::scene::{ClientMark, ClientState, Scene};
 use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::format::shortened;
+use raft_narration::format::shortened;
 use raft_sim::Endpoint;
 use web_sys::Element;
 

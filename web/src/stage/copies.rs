@@ -1,7 +1,7 @@
 //! Finds the entries that a sentence means by a command, such as `x=5`.
 
-use raft_lab::story::about::About;
-use raft_lab::story::entry::short_content;
+use raft_narration::story::about::About;
+use raft_narration::story::entry::short_content;
 use raft_sim::{Cluster, EntryView, Index, NodeId, Observed};
 
 /// A command is looked for among this many entries of each log, which limits the work of a frame.

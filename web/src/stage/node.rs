@@ -12,8 +12,8 @@ use crate::stage::svg::{
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, decimal, push_decimal};
 use raft_lab::modes::focus::Focus;
-use raft_lab::topology::disks::DiskFault;
 use raft_lessons::Sign;
+use raft_narration::topology::disks::DiskFault;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;
 

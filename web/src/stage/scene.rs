@@ -21,17 +21,17 @@ pub(crate) use members::stores;
 pub use members::{Joint, Quorum, ReplicaCount};
 pub use of_lab::Pace;
 pub(crate) use of_lab::recent_records;
-pub use raft_lab::topology::links::{Cut, LinkMark, links};
-pub use raft_lab::topology::membership::{Membership, authority};
+pub use raft_narration::topology::links::{Cut, LinkMark, links};
+pub use raft_narration::topology::membership::{Membership, authority};
 pub(crate) use step::{NOT_IN_FLIGHT, Part};
 
 use raft_lab::modes::proof::Answers;
-use raft_lab::nouns::Marked;
-use raft_lab::story::about::About;
-use raft_lab::story::lines::Repair;
-use raft_lab::story::step::Step;
-use raft_lab::topology::disks::DiskFault;
-use raft_lab::topology::membership::has_been_member;
+use raft_narration::nouns::Marked;
+use raft_narration::story::about::About;
+use raft_narration::story::lines::Repair;
+use raft_narration::story::step::Step;
+use raft_narration::topology::disks::DiskFault;
+use raft_narration::topology::membership::has_been_member;
 use raft_sim::{
     Instant, LogId, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView, Observed,
     PacketKind, Role, Running,

@@ -2,8 +2,8 @@
 
 use crate::i18n::Text;
 use crate::stage::scene::ClientState;
-use raft_lab::say;
-use raft_lab::topology::disks::DiskFault;
+use raft_narration::say;
+use raft_narration::topology::disks::DiskFault;
 use std::fmt::Display;
 
 pub const LOGS: Text = Text::new("The logs", "Die Logs");
@@ -153,7 +153,7 @@ pub fn with_term(fact: &str, term: u64) -> String {
 pub fn disk_fault(fault: DiskFault) -> String {
     match fault {
         DiskFault::Slow(flush) => {
-            let flush = raft_lab::format::span(flush).replace(' ', "\u{a0}");
+            let flush = raft_narration::format::span(flush).replace(' ', "\u{a0}");
             say!("disk {flush}", "Platte {flush}")
         }
         DiskFault::Stalled => say!("disk stalled", "Platte hängt"),

@@ -2,7 +2,7 @@
 
 use crate::i18n;
 use crate::ui::icons::Icon;
-use raft_lab::story::rules::ClauseRow;
+use raft_narration::story::rules::ClauseRow;
 use raft_sim::edits::Value;
 use raft_sim::story::rule_value;
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The button that asks why a value is as it is.
 
 use crate::i18n;
-use raft_lab::story::why::Question;
+use raft_narration::story::why::Question;
 use yew::prelude::*;
 
 /// A button that shows a value, such as a node's role. Pressing the button asks why the value is as it is.

@@ -1,7 +1,7 @@
 //! Controls that many panels share: switches, sliders and text fields.
 
 use crate::i18n::Text;
-use raft_lab::format::with_unit;
+use raft_narration::format::with_unit;
 use wasm_bindgen::JsCast;
 use web_sys::{
     Element, HtmlElement, HtmlInputElement, NodeList, ScrollIntoViewOptions, ScrollLogicalPosition,

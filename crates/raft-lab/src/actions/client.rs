@@ -4,9 +4,9 @@
 mod order_tests;
 
 use crate::Lab;
-use crate::conditions::START_WRITING;
-use crate::topology::islands::islands;
-use crate::topology::recipient::Recipient;
+use raft_narration::conditions::START_WRITING;
+use raft_narration::topology::islands::islands;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::Action;
 
 /// Sends a typed command. Returns `false` if it is refused; a notice then gives the reason.

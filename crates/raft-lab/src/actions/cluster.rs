@@ -2,12 +2,13 @@
 
 use crate::Lab;
 use crate::actions::client;
-use crate::conditions::{self, default_run, forced_election, rule, split};
 use crate::narration::notices::Offer;
 use crate::playback::clock::Speed;
-use crate::topology::disks::{SLOW, disk_repair};
-use crate::topology::running::repairs;
-use crate::{i18n, texts};
+use crate::texts;
+use raft_narration::conditions::{self, default_run, forced_election, rule, split};
+use raft_narration::i18n;
+use raft_narration::topology::disks::{SLOW, disk_repair};
+use raft_narration::topology::running::repairs;
 use raft_sim::raft::{Change, Step};
 use raft_sim::{Action, Micros, NodeId, Observed};
 
@@ -139,8 +140,8 @@ mod tests {
     use super::*;
     use crate::actions::control::choose_preset;
     use crate::command::Command;
-    use crate::conditions::presets::Preset;
     use crate::playback::clock::Speed;
+    use raft_narration::conditions::presets::Preset;
     use raft_sim::{Instant, Settings};
 
     fn with_leader(nodes: u32) -> Lab {
@@ -173,7 +174,7 @@ mod tests {
         for nodes in [4, 6] {
             let mut lab = with_leader(nodes);
             Command::SplitNetwork.run(&mut lab);
-            let sides = crate::topology::islands::islands(lab.run());
+            let sides = raft_narration::topology::islands::islands(lab.run());
             assert_eq!(sides[0].len(), sides[1].len());
             assert!(lab.caption().why.contains("odd"), "{:?}", lab.caption());
         }

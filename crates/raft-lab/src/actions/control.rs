@@ -1,8 +1,8 @@
 //! Controls for the conditions of the whole cluster: presets, disks and timers.
 
 use crate::Lab;
-use crate::conditions::presets::Preset;
-use crate::conditions::{texts, usual_timing};
+use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::{texts, usual_timing};
 use raft_sim::{Action, Cluster, DiskSettings, Micros, NodeId, Observed, Role, Running, Timing};
 
 /// Applies a preset to all links, disks and timeouts. Settings that already match the preset stay as they

@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers, as requests to the leader.
 
 use crate::Lab;
-use crate::topology::membership::Membership;
+use raft_narration::topology::membership::Membership;
 use raft_sim::raft::{Change, Configuration, Step, Transition};
 use raft_sim::{Action, NodeId};
 

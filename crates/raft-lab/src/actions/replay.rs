@@ -1,11 +1,11 @@
 //! Replays the run with other settings.
 
 use crate::Lab;
-use crate::conditions::rule::{Rule, current_settings};
-use crate::conditions::texts;
-use crate::conditions::variant::Variant;
-use crate::i18n::Text;
 use crate::narration::notices::Offer;
+use raft_narration::conditions::rule::{Rule, current_settings};
+use raft_narration::conditions::texts;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::i18n::Text;
 use raft_sim::{Action, Recording, Replay, Run, Settings};
 
 /// Maximum number of events in a run that is replayed under other rules.
@@ -98,7 +98,7 @@ pub(super) fn replay(lab: &mut Lab, recording: &Recording, switched: &[(Rule, bo
                 run.seek(here.min(run.end()));
                 lab.show_opened_run(run, false);
             }
-            Err(error) => return lab.show_error(crate::i18n::error_text(&error)),
+            Err(error) => return lab.show_error(raft_narration::i18n::error_text(&error)),
         }
     }
     lab.play(playing);
@@ -121,7 +121,8 @@ pub(super) fn replay(lab: &mut Lab, recording: &Recording, switched: &[(Rule, bo
 
 /// Replays a recording whose settings have changed. Actions that are impossible with them are omitted.
 fn play_again(recording: &Recording) -> Result<Recording, String> {
-    let mut player = Replay::of(recording, |_| {}).map_err(|error| crate::i18n::error_text(&error))?;
+    let mut player =
+        Replay::of(recording, |_| {}).map_err(|error| raft_narration::i18n::error_text(&error))?;
     if player.finish(EVENTS_MAX) {
         Ok(player.recording())
     } else {

@@ -2,9 +2,9 @@
 
 use crate::Lab;
 use crate::actions::replay::replay_with;
-use crate::conditions::deviations::Deviations;
-use crate::conditions::variant::Variant;
-use crate::conditions::{edit_action, texts};
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::conditions::{edit_action, texts};
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::mutants::Mutant;
 

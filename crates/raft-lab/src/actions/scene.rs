@@ -2,11 +2,11 @@
 
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::variant::Variant;
 use crate::history::History;
 use crate::history::branches::BranchId;
 use crate::playback::clock::Speed;
 use crate::scenes::{PreparedScene, Scene, SceneNodes};
+use raft_narration::conditions::variant::Variant;
 use raft_sim::Instant;
 
 /// A scene starts at this speed or slower, so that the user can follow it.

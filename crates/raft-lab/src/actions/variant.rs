@@ -5,9 +5,9 @@ mod tests;
 
 use crate::Lab;
 use crate::actions::replay::replay;
-use crate::conditions::rule::{Rule, current_settings};
-use crate::conditions::texts;
-use crate::conditions::variant::{Variant, without_choice};
+use raft_narration::conditions::rule::{Rule, current_settings};
+use raft_narration::conditions::texts;
+use raft_narration::conditions::variant::{Variant, without_choice};
 use raft_sim::mutants::off_in;
 use raft_sim::{Action, Instant, Recording, Run, Stamp, Stamped};
 

@@ -3,12 +3,12 @@
 
 use crate::command::texts::{CHANGE_NEEDS_MAJORITY, LEADER_NEEDS_MAJORITY};
 use crate::command::{Command, Facts};
-use crate::conditions::texts::{HAS_VARIANT, VARIANT_IS_FIXED};
-use crate::i18n::Text;
 use crate::texts;
-use crate::topology::membership::Membership;
-use crate::topology::stale_leader::texts::no_leader_to_ask;
 use raft_lessons::Kind;
+use raft_narration::conditions::texts::{HAS_VARIANT, VARIANT_IS_FIXED};
+use raft_narration::i18n::Text;
+use raft_narration::topology::membership::Membership;
+use raft_narration::topology::stale_leader::texts::no_leader_to_ask;
 use raft_sim::Running;
 
 impl Facts {

@@ -2,7 +2,7 @@
 //! `RAFTARIUM_WRITE` is set, the test updates the file.
 
 use crate::command::{Group, TABLE, key_name};
-use crate::i18n::{Language, Text};
+use raft_narration::i18n::{Language, Text};
 use std::fmt::Write;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/keyboard.md");

@@ -70,7 +70,7 @@ mod tests {
     use crate::actions::client;
     use crate::command::TABLE;
     use crate::playback::clock::Speed;
-    use crate::topology::recipient::Recipient;
+    use raft_narration::topology::recipient::Recipient;
     use raft_sim::{Instant, Settings};
 
     #[test]

@@ -2,13 +2,13 @@
 
 use crate::Lab;
 use crate::command::{Allowed, MemberFacts, RealFacts};
-use crate::conditions::variant::Variant;
 use crate::modes::drawing::AbsenceReason;
 use crate::playback::clock::Speed;
 use crate::selection::messages::in_flight;
-use crate::topology::disks::DiskFault;
-use crate::topology::islands::islands;
-use crate::topology::running::revivals;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::topology::disks::DiskFault;
+use raft_narration::topology::islands::islands;
+use raft_narration::topology::running::revivals;
 use raft_sim::{Direction, NodeId, Observed, Role, Running};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

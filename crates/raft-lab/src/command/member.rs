@@ -1,9 +1,9 @@
 //! Facts about membership, leadership and snapshots that decide which commands are available.
 
 use crate::command::Facts;
-use crate::topology::membership::Membership;
-use crate::topology::running::Voters;
-use crate::topology::stale_leader::{StaleLeader, followed};
+use raft_narration::topology::membership::Membership;
+use raft_narration::topology::running::Voters;
+use raft_narration::topology::stale_leader::{StaleLeader, followed};
 use raft_sim::{Cluster, NodeId, Observed, Role, Running};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -20,14 +20,14 @@ pub use crate::command::member::MemberFacts;
 pub use crate::command::real::RealFacts;
 pub use crate::command::row::Entry;
 pub use crate::command::table::TABLE;
-use crate::conditions::presets::Preset;
-use crate::conditions::rule::Rule;
-use crate::conditions::variant::Variant;
-use crate::i18n::{self, Text};
 pub use crate::modes::allowed::Allowed;
 use crate::modes::presentation::Section;
 use crate::narration::notices::Offer;
 use crate::scenes::Scene;
+use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::rule::Rule;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::i18n::{self, Text};
 use raft_sim::{Direction, JumpTo};
 
 /// A command that a person runs with one click or key. The command table describes what each does.

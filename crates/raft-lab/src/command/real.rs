@@ -2,8 +2,8 @@
 //! and no recording. While the page watches a real cluster live, it cannot open other runs.
 
 use crate::command::Command;
-use crate::i18n::Text;
 use crate::texts;
+use raft_narration::i18n::Text;
 
 /// The facts about the origin of a run that decide which commands are possible.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

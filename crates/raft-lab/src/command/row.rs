@@ -3,8 +3,8 @@
 use crate::command::effect::Effect;
 use crate::command::real::Requirement;
 use crate::command::{Command, Facts, Group};
-use crate::i18n::Text;
 use raft_lessons::Kind;
+use raft_narration::i18n::Text;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {

@@ -231,9 +231,9 @@ mod tests {
 
     use super::*;
     use crate::command::topics::topics;
-    use crate::i18n::language;
     use crate::modes::card::tests::cards;
     use raft_lessons::GLOSSARY;
+    use raft_narration::i18n::language;
     use std::rc::Rc;
 
     thread_local! {

@@ -8,14 +8,14 @@ use crate::command::effect::Effect::{Change, MessageAction, NodeAction, OnNode, 
 use crate::command::real::Requirement;
 use crate::command::row::entry;
 use crate::command::{Command, Entry, Facts, Group, disabled, member};
-use crate::conditions::presets::Preset;
-use crate::conditions::rule::Rule;
-use crate::conditions::variant::Variant;
-use crate::i18n::Text;
 use crate::scenes::Scene;
-use crate::topology::membership::Membership;
 use crate::{Lab, texts};
 use raft_lessons::Kind;
+use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::rule::Rule;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::i18n::Text;
+use raft_narration::topology::membership::Membership;
 use raft_sim::{Action, Direction, Instant, JumpTo, Micros, Running};
 
 /// A scene is available only if all these kinds are allowed.

@@ -1,7 +1,7 @@
 //! Texts about commands that are in no row of the table.
 
 use crate::command::Group;
-use crate::i18n::Text;
+use raft_narration::i18n::Text;
 
 pub(super) const fn group(group: Group) -> Text {
     match group {

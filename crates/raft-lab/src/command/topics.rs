@@ -3,13 +3,13 @@
 use crate::command::Command;
 use crate::command::search::texts::{IN_THE_PAPER, IN_THE_TRADE, WORD_SYNONYMS};
 use crate::command::search::{Choice, Document};
-use crate::format::sentence;
-use crate::i18n::{self, Language, Text, language};
 use crate::modes::LISTED;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour;
-use crate::story::rules::prepared::PREPARED_EDITS;
 use raft_lessons::{Caption, Card, Challenge, Chapter, GLOSSARY, LessonLink, TOUR};
+use raft_narration::format::sentence;
+use raft_narration::i18n::{self, Language, Text, language};
+use raft_narration::story::rules::prepared::PREPARED_EDITS;
 use raft_sim::edits::RuleName;
 use raft_sim::story::rule_title;
 

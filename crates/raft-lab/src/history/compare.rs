@@ -2,13 +2,13 @@
 //! shown at the same simulated time.
 
 use crate::EVENTS_PER_FRAME_MAX;
-use crate::conditions::rule::Rule;
-use crate::conditions::texts;
-use crate::conditions::variant::Variant;
 use crate::history::History;
 use crate::history::branches::BranchId;
 use crate::history::walk::{Difference, DifferenceSearch, SearchProgress};
-use crate::story::feed::Feed;
+use raft_narration::conditions::rule::Rule;
+use raft_narration::conditions::texts;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::story::feed::Feed;
 use raft_sim::{Cluster, EventId, Run};
 
 /// Number of journal records that one step of the search for the first difference compares.

@@ -7,11 +7,11 @@ pub mod moments;
 pub(crate) mod set_aside;
 pub mod walk;
 
-use crate::conditions::variant::{Variant, without_choice};
-use crate::conditions::{self, default_run};
 use crate::history::branches::Branches;
 use crate::history::compare::Compare;
-use crate::topology::links::{Cut, links};
+use raft_narration::conditions::variant::{Variant, without_choice};
+use raft_narration::conditions::{self, default_run};
+use raft_narration::topology::links::{Cut, links};
 use raft_sim::{Cluster, EventId, Instant, NodeId, Observed, Recording, Run};
 
 /// A line through two points, each in fractions of the stage's width and height.

@@ -4,8 +4,8 @@
 mod tests;
 
 use crate::history::History;
-use crate::i18n::{self, Text};
 use raft_lessons::{Caption, Chapter, Lesson};
+use raft_narration::i18n::{self, Text};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Instant};
 

@@ -4,9 +4,9 @@
 //! Only news counts, since another setting shifts timers and messages long before it matters. If a run breaks a rule
 //! of the paper, every record counts: the first one that differs is the decision of that rule.
 
-use crate::conditions::deviations::Deviations;
-use crate::conditions::rule::Rule;
 use crate::history::branches::{divergence, start_alike};
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::rule::Rule;
 use raft_sim::{
     Action, Event, EventId, EventKind, Instant, Micros, Record, Recording, ReplayError, Role, Run, Stamp,
 };

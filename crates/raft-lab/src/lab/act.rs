@@ -1,12 +1,12 @@
 //! Performs the user's actions on the cluster.
 
 use crate::history::WallLine;
-use crate::i18n;
 use crate::lab::Lab;
 use crate::modes::allowed::Allowed;
 use crate::narration::notices::Offer;
 use crate::texts;
-use crate::topology::links::{Cut, links};
+use raft_narration::i18n;
+use raft_narration::topology::links::{Cut, links};
 use raft_sim::{Action, NodeId, Observed};
 
 impl Lab {

@@ -5,7 +5,6 @@ mod return_tests;
 #[cfg(test)]
 mod tests;
 
-use crate::conditions::deviations::Deviations;
 use crate::lab::Lab;
 use crate::modes::card::{Card, OpenCard};
 use crate::modes::challenge::Game;
@@ -16,9 +15,10 @@ use crate::modes::place::LogsPlace;
 use crate::modes::presentation::Panel;
 use crate::modes::{Button, OpenLesson, hand_over};
 use crate::parts::Parts;
-use crate::strip::texts as strip_texts;
 use crate::texts;
 use raft_lessons::{Challenge, Chapter, Decision, Progress, Verdict};
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::strip::texts as strip_texts;
 use raft_sim::Run;
 use raft_sim::given::Table;
 use std::rc::Rc;

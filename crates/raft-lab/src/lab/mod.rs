@@ -10,7 +10,6 @@ mod tests;
 mod time;
 
 use crate::command::Facts;
-use crate::conditions::default_run;
 use crate::history::History;
 use crate::history::branches::Branches;
 use crate::modes::drawing::Drawing;
@@ -26,8 +25,9 @@ use crate::playback::Playback;
 use crate::playback::clock::Speed;
 use crate::selection::cause::HoverTarget;
 use crate::selection::{Selected, Selection};
-use crate::story::caption::Caption;
-use crate::story::feed::FeedView;
+use raft_narration::conditions::default_run;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::feed::FeedView;
 use raft_sim::{Cluster, EventId, Instant, MessageId, Recording, Run, Settings, SettingsError};
 
 #[derive(Debug)]

@@ -3,7 +3,7 @@
 use crate::command::Command;
 use crate::lab::Lab;
 use crate::modes::opening::progress::{Invitation, Progress};
-use crate::topology::running::repairs;
+use raft_narration::topology::running::repairs;
 use raft_sim::{Action, Instant};
 
 impl Lab {

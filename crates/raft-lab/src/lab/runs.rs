@@ -1,10 +1,6 @@
 //! Starts, opens, switches, deletes and saves runs.
 
-use crate::conditions::deviations::Deviations;
-use crate::conditions::variant::Variant;
-use crate::conditions::{self, default_run};
 use crate::history::branches::BranchId;
-use crate::i18n;
 use crate::lab::Lab;
 use crate::modes::real::Real;
 use crate::narration::notices::Offer;
@@ -12,6 +8,10 @@ use crate::parts::Parts;
 use crate::playback::clock::Speed;
 use crate::saved::{self, SavedRun};
 use crate::texts;
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::conditions::{self, default_run};
+use raft_narration::i18n;
 use raft_sim::given::Table;
 use raft_sim::{Recording, ReplayError, Run, Settings};
 

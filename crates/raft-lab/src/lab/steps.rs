@@ -1,9 +1,9 @@
 //! Goes through the run step by step, and keeps the step that is in sight.
 
-use crate::i18n::language;
 use crate::lab::Lab;
 use crate::parts::Parts;
-use crate::story::step::{self, Step, Turn, texts};
+use raft_narration::i18n::language;
+use raft_narration::story::step::{self, Step, Turn, texts};
 use raft_sim::{Direction, EventId, Instant};
 use std::rc::Rc;
 

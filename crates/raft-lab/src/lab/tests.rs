@@ -3,10 +3,10 @@
 use super::*;
 use crate::history::WallLine;
 use crate::history::loading::{Loading, OpenProgress};
-use crate::i18n;
 use crate::narration::notices::Offer;
 use crate::texts;
-use crate::topology::links::{Cut, links};
+use raft_narration::i18n;
+use raft_narration::topology::links::{Cut, links};
 use raft_sim::link::Link;
 use raft_sim::{Action, NodeId, Observed};
 

@@ -4,8 +4,8 @@ use crate::history::compare::Side;
 use crate::history::walk::Difference;
 use crate::lab::Lab;
 use crate::playback::clock::Speed;
-use crate::story::why::{Question, Why};
 use crate::texts;
+use raft_narration::story::why::{Question, Why};
 use raft_sim::{Direction, EventId, Instant, JumpTo, Run};
 
 /// In presentation mode, the keys for the next and the previous slide jump between events of these kinds.

@@ -6,7 +6,6 @@
 pub use raft_lessons::{Card, DisabledRule};
 
 use crate::history::branches::switch::Acted;
-use crate::i18n::language;
 use crate::modes::chapter::{OpenChapter, Source};
 use crate::modes::drawing::Drawing;
 use crate::modes::focus::{Focus, Note};
@@ -16,6 +15,7 @@ use crate::modes::{Button, Mode};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use raft_lessons::Progress;
+use raft_narration::i18n::language;
 use raft_sim::{Action, Cluster, Run};
 use std::rc::Rc;
 

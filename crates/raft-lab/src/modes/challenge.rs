@@ -5,10 +5,8 @@ mod pause;
 mod tests;
 
 use crate::EVENTS_PER_FRAME_MAX;
-use crate::format::sentence;
 use crate::history::branches::INACTIVE_BRANCH_CHECKPOINTS;
 use crate::history::branches::switch::Acted;
-use crate::i18n::{Text, language};
 use crate::modes::allowed::Allowed;
 use crate::modes::focus::Focus;
 use crate::modes::presentation::{Panel, Presentation, Section};
@@ -19,6 +17,8 @@ use crate::playback::clock::Speed;
 use crate::texts;
 use pause::{Pause, is_answered_for_good};
 use raft_lessons::{Challenge, Foul, Referee, Verdict};
+use raft_narration::format::sentence;
+use raft_narration::i18n::{Text, language};
 use raft_sim::story::{acted, describe_from};
 use raft_sim::{Action, Cluster, Fingerprint, Instant, Micros, Observed, Place, Recording, Run, Stamped};
 

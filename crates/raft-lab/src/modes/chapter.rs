@@ -6,7 +6,6 @@ mod step_tests;
 pub mod tour;
 
 use crate::history::branches::switch::Acted;
-use crate::i18n::language;
 use crate::modes::chapter::step_pace::StepPace;
 use crate::modes::drawing::Drawing;
 use crate::modes::focus::Focus;
@@ -18,6 +17,7 @@ use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::texts;
 use raft_lessons::{Chapter, Decision, Guide, GuideError, LessonAction, Progress};
+use raft_narration::i18n::language;
 use raft_sim::{Action, Cluster, Run};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 #[cfg(test)]
 mod tests;
 
-use crate::conditions::split::has_write_in_flight;
 use crate::history::History;
 use crate::modes::faults::{Fault, PageActions, Patience, Undo, event_time, has_recovered};
 use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::Script;
-use crate::story::caption::Caption;
+use raft_narration::conditions::split::has_write_in_flight;
+use raft_narration::story::caption::Caption;
 use raft_sim::{Micros, Run};
 
 /// The first fault waits this long after the page has repaired the visitor's, so that both get a caption.

@@ -2,12 +2,12 @@
 
 pub(super) mod texts;
 
-use crate::conditions::{default_run, past_actions, split, starts_writing};
-use crate::story::caption::Caption;
-use crate::topology::islands::voters_from_leader;
-use crate::topology::links::link_across;
-use crate::topology::reach::Reach;
-use crate::topology::running::{Voters, runs};
+use raft_narration::conditions::{default_run, past_actions, split, starts_writing};
+use raft_narration::story::caption::Caption;
+use raft_narration::topology::islands::voters_from_leader;
+use raft_narration::topology::links::link_across;
+use raft_narration::topology::reach::Reach;
+use raft_narration::topology::running::{Voters, runs};
 use raft_sim::{
     Action, Cluster, EventKind, Instant, Micros, NodeId, Observed, Role, Run, Running, Stamped,
     SubmissionState,

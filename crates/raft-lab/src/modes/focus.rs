@@ -1,9 +1,9 @@
 //! Focus of the stage: the nodes, links and messages that the current step of the tour is about. The stage
 //! dims everything else and moves the camera.
 
-use crate::i18n::language;
 use crate::modes::chapter::Source;
 use raft_lessons::{Detail, Family, Guide, Look, NodeRef, Progress, Sign};
+use raft_narration::i18n::language;
 use raft_sim::story::Language;
 use raft_sim::{Cluster, Endpoint, MessageId, NodeId, Observed, PacketKind};
 

@@ -2,17 +2,17 @@
 
 pub mod texts;
 
-use crate::conditions::past_actions;
 use crate::history::History;
 use crate::history::branches::switch::Acted;
-use crate::i18n::language;
 use crate::modes::panels::{is_at, play_to_next};
 use crate::modes::{Mode, play_paced};
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::NoScript;
-use crate::story::caption::{Caption, Remedy};
-use crate::strip::{Panel, Strip};
+use raft_narration::conditions::past_actions;
+use raft_narration::i18n::language;
+use raft_narration::story::caption::{Caption, Remedy};
+use raft_narration::strip::{Panel, Strip};
 use raft_sim::given::{self, FIGURE_7, Table};
 use raft_sim::{Action, Instant, NodeId};
 use std::rc::Rc;

@@ -1,12 +1,12 @@
 //! *Open in lab*: a lesson's staging stays behind, and what it teaches comes along.
 
-use crate::conditions::is_staged;
-use crate::conditions::usual::UsualConditions;
 use crate::history::set_aside::Look;
 use crate::modes::Modes;
 use crate::modes::chapter::OpenChapter;
 use crate::parts::Parts;
 use raft_lessons::Progress;
+use raft_narration::conditions::is_staged;
+use raft_narration::conditions::usual::UsualConditions;
 use raft_sim::given::abandon_proof;
 use raft_sim::{Action, Cluster, Observed, Run};
 

@@ -44,7 +44,7 @@ use crate::modes::rewritten::Rewritten;
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::{NoScript, Script};
-use crate::story::caption::Caption;
+use raft_narration::story::caption::Caption;
 use raft_sim::{Action, Cluster, Instant, Run};
 
 /// The lessons that are listed with the challenges.

@@ -1,7 +1,7 @@
 //! The visitor's moves in a lesson as text, from which they can be played again.
 
-use crate::conditions::past_actions;
 use crate::parts::Parts;
+use raft_narration::conditions::past_actions;
 use raft_sim::{Fingerprint, Observed, Place, Recording, Run};
 
 /// A lesson's run may have gone on for hours after the last move.

@@ -18,7 +18,6 @@ mod writes;
 pub use writes::next_write;
 
 use crate::EVENTS_PER_FRAME_MAX;
-use crate::conditions::default_run;
 use crate::history::History;
 use crate::history::branches::switch::Acted;
 use crate::modes::focus::Focus;
@@ -31,8 +30,9 @@ use crate::playback::Frame;
 use crate::playback::back::previous_caption;
 use crate::playback::clock::Speed;
 use crate::playback::pace::{Forecast, Script};
-use crate::story::caption::Caption;
 use raft_lessons::Sign;
+use raft_narration::conditions::default_run;
+use raft_narration::story::caption::Caption;
 use raft_sim::{Cluster, Instant, Observed, Run};
 
 /// *Next* looks this many times for another caption. By then, an invitation is due.

@@ -4,7 +4,7 @@ use crate::modes::play_paced;
 use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::pace::NoScript;
-use crate::strip::Panel;
+use raft_narration::strip::Panel;
 use raft_sim::{Cluster, Observed};
 
 pub(super) fn is_at(panel: &Panel, cluster: &Cluster) -> bool {

@@ -1,9 +1,8 @@
 //! Where a visitor can be, and the address of each such place.
 
-use crate::format::decoded;
 use crate::modes::LISTED;
 use crate::modes::proof::Proof;
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use raft_lessons::LessonLink;
 use raft_sim::given::{Table, TableError};
 use raft_sim::{Index, NodeId};
@@ -172,4 +171,11 @@ impl LogsPlace {
             }
         }
     }
+}
+
+/// Undoes the percent-encoding of a part of an address.
+pub(crate) fn decoded(text: &str) -> String {
+    percent_decode_str(&text.replace('+', " "))
+        .decode_utf8_lossy()
+        .into_owned()
 }

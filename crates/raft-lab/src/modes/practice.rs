@@ -22,8 +22,8 @@ use crate::parts::Parts;
 use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::playback::pace::NoScript;
-use crate::story::caption::Caption;
 use raft_lessons::Sign;
+use raft_narration::story::caption::Caption;
 use raft_sim::edits::Name;
 use raft_sim::{Action, Cluster, Instant, Micros, Run, given};
 

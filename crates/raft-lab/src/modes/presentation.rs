@@ -1,8 +1,8 @@
 //! What a mode asks of the page around the stage.
 
-use crate::i18n::Text;
 use crate::modes::OpenLesson;
 use crate::parts::Parts;
+use raft_narration::i18n::Text;
 
 /// The main parts of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use crate::modes::given::texts;
 use crate::parts::Parts;
-use crate::story::caption::Caption;
+use raft_narration::story::caption::Caption;
 use raft_sim::given::{self, Candidate, NoProof, Table};
 use raft_sim::{Cluster, Index, Instant, LogId, NodeId, Observed, Run, Term};
 

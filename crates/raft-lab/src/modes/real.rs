@@ -13,7 +13,6 @@ mod tests;
 pub use crate::modes::real::orders::RealAction;
 
 use crate::EVENTS_PER_FRAME_MAX;
-use crate::format::set_clock_origin;
 use crate::history::History;
 use crate::history::branches::switch::Acted;
 use crate::history::branches::{BranchId, Branches};
@@ -29,6 +28,7 @@ use crate::playback::Frame;
 use crate::playback::clock::Speed;
 use crate::playback::time::MINUTE_MICROS;
 use crate::texts;
+use raft_narration::format::set_clock_origin;
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run};
 use raft_tape::{Feed, FeedRequest, TapeError};
 
@@ -259,7 +259,9 @@ impl Real {
         if !preparing.play(events_max) {
             if let ReplaySource::Incident(incident) = &preparing.of {
                 let percent = incident.percent(&preparing.run);
-                parts.narration.notify(crate::i18n::opening(percent), &[]);
+                parts
+                    .narration
+                    .notify(raft_narration::i18n::opening(percent), &[]);
             }
             self.preparing = Some(preparing);
             return;

@@ -4,18 +4,18 @@
 #[cfg(test)]
 mod tests;
 
-use crate::format::with_capital;
 use crate::history::History;
-use crate::i18n::language;
 use crate::modes::Mode;
 use crate::modes::focus::{Focus, Note};
 use crate::modes::panels::{is_at, play_to_next};
 use crate::parts::Parts;
 use crate::playback::Frame;
-use crate::say;
-use crate::story::caption::Caption;
-use crate::story::entry::{command_text, short};
-use crate::strip::{Panel, Strip};
+use raft_narration::format::with_capital;
+use raft_narration::i18n::language;
+use raft_narration::say;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::entry::{command_text, short};
+use raft_narration::strip::{Panel, Strip};
 use raft_sim::edits::Harm;
 use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, Observed, Recording, Run};
 use std::rc::Rc;

@@ -1,14 +1,16 @@
 //! What the page says about the run. `story` writes the lines of the feed.
 
 pub mod notices;
+#[cfg(test)]
+pub(crate) mod tests;
 pub mod violation;
 
 use crate::narration::notices::{Notice, Offer};
 use crate::narration::violation::Invariants;
-use crate::story::caption::Caption;
-use crate::story::feed::{Feed, FeedView};
-use crate::story::lines::{Line, Repair};
 use crate::texts;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::feed::{Feed, FeedView};
+use raft_narration::story::lines::{Line, Repair};
 use raft_sim::{Cluster, Journal, Record, Run};
 use std::rc::Rc;
 

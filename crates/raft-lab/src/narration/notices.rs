@@ -1,6 +1,6 @@
 //! Notices to the user.
 
-use crate::format::sentence;
+use raft_narration::format::sentence;
 
 /// The wall time for which the run plays below a notice. One with buttons stays twice as long.
 const SHOWN_MICROS: u64 = 10_000_000;

@@ -2,7 +2,7 @@
 //!
 //! The journal drops old events, so the cause of a violation is stored when the violation is first seen.
 
-use crate::i18n;
+use raft_narration::i18n;
 use raft_sim::{Cluster, EventId, Instant, Invariant, Run, Timeline, Violation};
 
 /// The maximum number of violations that [`last_broken`] examines in each of its two searches: forward from

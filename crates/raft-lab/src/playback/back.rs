@@ -2,7 +2,7 @@
 
 use crate::EVENTS_PER_FRAME_MAX;
 use crate::playback::pace::{Forecast, Script};
-use crate::story::feed::Feed;
+use raft_narration::story::feed::Feed;
 use raft_sim::{Instant, Micros, Observed, Run};
 
 /// By this time after the last news, the caption has turned to a state, and stays.

@@ -11,7 +11,7 @@ use crate::playback::clock::{Clock, FRAME_MAX_MICROS, Speed};
 use crate::playback::pace::{Pace, Script};
 use crate::playback::span::Span;
 use crate::playback::time::VisibleSpan;
-use crate::story::feed::Feed;
+use raft_narration::story::feed::Feed;
 use raft_sim::{Instant, Micros, Observed, Run};
 
 #[derive(Debug)]

@@ -3,9 +3,9 @@
 //! A copy of the run shows when the caption will change. Time then passes so that the caption has been read by
 //! that instant. The pace never stops the picture, and it changes no run.
 
-use crate::story::caption::{Caption, STAND_MIN};
-use crate::story::feed::Feed;
-use crate::topology::running::Voters;
+use raft_narration::story::caption::{Caption, STAND_MIN};
+use raft_narration::story::feed::Feed;
+use raft_narration::topology::running::Voters;
 use raft_sim::{
     Cluster, Endpoint, Fingerprint, Instant, MessageKind, MessageView, Micros, Observed, PacketKind, Place,
     Role, Run, Running,

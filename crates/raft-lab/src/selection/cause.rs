@@ -4,8 +4,8 @@
 #[cfg(test)]
 mod tests;
 
-use crate::story::causes::{self, past};
-use crate::story::why::Why;
+use raft_narration::story::causes::{self, past};
+use raft_narration::story::why::Why;
 use raft_sim::raft::AppendSource;
 use raft_sim::{Event, EventId, EventKind, Index, Journal, MessageId, NodeId};
 use std::collections::BTreeSet;

@@ -4,8 +4,8 @@ pub mod cause;
 pub(crate) mod messages;
 
 use crate::selection::cause::{Cause, DiagramViewport, HoverTarget};
-use crate::story::step::Step;
-use crate::story::why::Why;
+use raft_narration::story::step::Step;
+use raft_narration::story::why::Why;
 use raft_sim::{Cluster, Direction, EventId, Index, Journal, MessageId, NodeId, Place, Run, Stamp};
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
 //! Texts about a card's runs.
 
-use crate::i18n::Text;
+use raft_narration::i18n::Text;
 
 pub(crate) const CORRECT_RAFT: Text = Text::new("correct Raft", "korrektes Raft");

@@ -1,7 +1,7 @@
 //! Texts about real clusters.
 
-use crate::i18n::Text;
-use crate::say;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 use raft_sim::{NodeId, node_name};
 
 pub(crate) const ONLY_AT_PRESENT: Text = Text::new(

@@ -1,7 +1,7 @@
 //! Texts about members, snapshots and disabled commands.
 
-use crate::i18n::Text;
-use crate::say;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 
 pub(crate) const TRANSFER_IN_PROGRESS: Text = Text::new(
     "Leadership is being transferred. Wait until that is done.",
@@ -74,15 +74,4 @@ pub fn commit_behind(commit: u64) -> String {
         "{commit}, but more is committed",
         "{commit}, aber mehr ist committet"
     )
-}
-
-pub(crate) const SESSION_SHORT: Text = Text::new("session", "Sitzung");
-
-/// The cell of a configuration that adds `count` learners.
-pub(crate) fn adds_learners(who: &str, count: usize) -> String {
-    if count == 1 {
-        say!("+{who} learns", "+{who} lernt")
-    } else {
-        say!("+{who} learn", "+{who} lernen")
-    }
 }

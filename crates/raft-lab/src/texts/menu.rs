@@ -1,7 +1,7 @@
 //! Texts of the menu and the palette that the command table does not contain.
 
-use crate::i18n::Text;
-use crate::say;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 use raft_sim::Letter;
 
 pub fn select_node(node: Letter) -> String {

@@ -1,7 +1,7 @@
 //! Texts about jumps in time.
 
-use crate::i18n::Text;
-use crate::say;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 use raft_sim::{Direction, JumpTo};
 
 pub(crate) const NO_SUCH_EVENT: Text = Text::new(

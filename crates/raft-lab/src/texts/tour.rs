@@ -1,7 +1,7 @@
 //! Texts about what a challenge allows.
 
-use crate::i18n::Text;
-use crate::say;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 
 pub(crate) const NOT_ALLOWED: Text = Text::new(
     "That is not allowed in this challenge. Try again.",

@@ -1,8 +1,6 @@
 //! Opens a route. It may have to wait for the chapters, the cards, or a run that is being loaded.
 
 use crate::Lab;
-use crate::conditions::default_run;
-use crate::i18n;
 use crate::modes::card::Card;
 use crate::modes::chapter::tour;
 use crate::modes::place::{Place, Step};
@@ -17,6 +15,8 @@ use crate::visit::runs::Loaded;
 use crate::visit::start::shown;
 use crate::visit::{AT_STEP, Cards, LOGS_KEY, LOOKS, PAUSED, TOUR_KEY, Visit, home_tab, label, texts};
 use raft_lessons::{Lesson, LessonLink};
+use raft_narration::conditions::default_run;
+use raft_narration::i18n;
 use raft_sim::given::{FIGURE_7, Table};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Instant, Observed, Recording, Saved};

@@ -1,14 +1,14 @@
 //! The route: what is in sight as a value, with its address and its form in the browser's history.
 
 use crate::command::Command;
-use crate::format::decoded;
-use crate::i18n::Language;
+use crate::modes::place::decoded;
 use crate::modes::place::{HISTORY_SUFFIX, Place};
 use crate::modes::presentation::Section;
 use crate::visit::layout::{FullPage, Overlay, Panel, StripOf};
 use crate::visit::start::shown;
 use crate::visit::texts;
 use raft_lessons::{GLOSSARY, LessonLink};
+use raft_narration::i18n::Language;
 use raft_sim::Recording;
 use raft_sim::edits::RuleName;
 use std::rc::Rc;

@@ -1,19 +1,19 @@
 //! Replaces the run in the lab without losing the user's own. A long recording is loaded in steps.
 
 use crate::Lab;
-use crate::format::with_capital;
 use crate::history::loading::{Loading, OpenProgress, RecordingDetails};
-use crate::i18n::{self, language};
 use crate::modes::challenge;
 use crate::modes::place::Watched;
 use crate::modes::rewritten::Rewritten;
 use crate::narration::notices::Offer;
-use crate::strip::Strip;
 use crate::visit::autosave::Autosave;
 use crate::visit::host::{Host, Timer};
 use crate::visit::route::STEP_PART;
 use crate::visit::texts;
 use raft_lessons::{Challenge, Verdict};
+use raft_narration::format::with_capital;
+use raft_narration::i18n::{self, language};
+use raft_narration::strip::Strip;
 use raft_sim::given::Table;
 use raft_sim::{DifferenceCause, EventId, Recording, Run, Settings};
 use std::rc::Rc;

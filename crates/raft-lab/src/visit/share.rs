@@ -1,12 +1,12 @@
 //! The link to what is in sight.
 
-use crate::i18n::{self, Text};
 use crate::modes::place::Place;
 use crate::narration::notices::{Notice, Offer};
 use crate::visit::layout::{FullPage, StripOf};
 use crate::visit::route::{Route, STEP_PART, STRIP_SUFFIX};
 use crate::visit::{Visit, texts};
 use raft_lessons::LessonLink;
+use raft_narration::i18n::{self, Text};
 use raft_sim::Recording;
 use raft_sim::link::{Link, LinkError};
 

@@ -1,11 +1,11 @@
 //! Start parameters from the page's address, such as `?seed=7f3a&nodes=5&speed=1/50`. An invalid value
 //! produces an error message and is replaced by the default.
 
-use crate::conditions::variant::Variant;
-use crate::format::decoded;
+use crate::modes::place::decoded;
 use crate::playback::clock::{Speed, SpeedError};
 use crate::visit::embedding::{Embed, parse_flag};
 use crate::visit::texts;
+use raft_narration::conditions::variant::Variant;
 use raft_sim::Settings;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! What a visit says about addresses, stored runs and links.
 
-use crate::i18n::Text;
-use crate::say;
 use crate::texts::solved;
+use raft_narration::i18n::Text;
+use raft_narration::say;
 
 // ---- addresses ----
 

@@ -18,8 +18,7 @@ const CRATES: [(&str, &[&[&str]]); 2] = [
             &["modes"],
             &["parts", "saved"],
             LAB_PARTS,
-            &["story", "strip", "topology", "conditions", "scenes"],
-            &["texts", "i18n", "format", "nouns"],
+            &["scenes", "texts"],
         ],
     ),
 ];
@@ -250,7 +249,7 @@ fn upward_imports_and_impl_app_outside_app_are_reported() {
     for (file, text) in [
         ("lab:modes/given.rs", "use crate::Lab;"),
         ("lab:history/mod.rs", "use crate::playback::clock::Speed;"),
-        ("lab:story/why.rs", "use crate::Selection;"),
+        ("lab:scenes.rs", "use crate::Selection;"),
         (
             "lab:texts/menu.rs",
             "#[cfg(test)]\nmod docs;\nuse crate::command;",
@@ -272,7 +271,7 @@ fn downward_imports_comments_and_tests_are_accepted() {
         ("ui/keys.rs", "use crate::i18n::stage::STAGE;"),
         (
             "lab:history/mod.rs",
-            "use crate::history::branches;\nuse crate::story;",
+            "use crate::history::branches;\nuse crate::texts;",
         ),
         ("lab:saved.rs", "/// See [`crate::Lab`]."),
         ("lab:saved.rs", "#[cfg(test)]\nmod tests {\n    use crate::Lab;"),

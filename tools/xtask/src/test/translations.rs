@@ -4,9 +4,10 @@ use anyhow::{Result, ensure};
 
 use crate::shell::{cmd, sh};
 
-const RUST_FILES: [&str; 4] = [
+const RUST_FILES: [&str; 5] = [
     "web/src/*.rs",
     "crates/raft-lab/src/*.rs",
+    "crates/raft-narration/src/*.rs",
     "crates/raft-sim/src/*.rs",
     "crates/raft-lessons/src/*.rs",
 ];

@@ -11,7 +11,7 @@ use crate::ui::keys::target;
 use crate::ui::translation::translatable;
 use crate::ui::widgets::select_all;
 use raft_lab::Selection;
-use raft_lab::format::with_capital;
+use raft_narration::format::with_capital;
 use raft_sim::{NodeId, node_name};
 use web_sys::{Element, Event, HtmlElement, PointerEvent};
 use yew::prelude::*;

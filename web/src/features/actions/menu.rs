@@ -9,9 +9,9 @@ use crate::features::page::Page;
 use crate::i18n;
 use raft_lab::Selection;
 use raft_lab::command::{Command, Facts};
-use raft_lab::story::caption::texts::TAKE_OFF_STAGE;
-use raft_lab::topology::membership::is_removed;
 use raft_lessons::Kind;
+use raft_narration::story::caption::texts::TAKE_OFF_STAGE;
+use raft_narration::topology::membership::is_removed;
 use raft_sim::{NodeId, Observed, letter, node_name};
 use yew::prelude::*;
 

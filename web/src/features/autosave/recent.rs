@@ -5,9 +5,9 @@ use crate::features::autosave::texts;
 use crate::i18n::{self, Language, language};
 use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
-use raft_lab::conditions::texts::variant;
-use raft_lab::conditions::variant::Variant;
 use raft_lab::saved::Recent;
+use raft_narration::conditions::texts::variant;
+use raft_narration::conditions::variant::Variant;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

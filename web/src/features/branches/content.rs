@@ -3,11 +3,11 @@
 use crate::features::branches::texts;
 use crate::i18n;
 use raft_lab::Lab;
-use raft_lab::conditions::texts::variant as variant_name;
-use raft_lab::conditions::variant::Variant;
-use raft_lab::format::{hundredths, seconds};
 use raft_lab::history::branches::start_alike;
 use raft_lab::history::branches::{Branch, BranchId, divergence_so_far};
+use raft_narration::conditions::texts::variant as variant_name;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::format::{hundredths, seconds};
 use raft_sim::{Micros, Observed, Run};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,7 +111,7 @@ mod tests {
         let mut run = Run::new(Settings::plain().for_traffic(), 7).unwrap();
         run.advance_to(Instant(1_000_000));
         assert_eq!(cost(&run), None);
-        run.act(raft_lab::conditions::START_WRITING).unwrap();
+        run.act(raft_narration::conditions::START_WRITING).unwrap();
         run.advance_to(Instant(2_000_000));
         let node = run.cluster().leader().unwrap();
         run.act(Action::Stop { node }).unwrap();

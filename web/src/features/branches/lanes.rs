@@ -4,9 +4,9 @@
 use crate::features::branches::content::differs;
 use crate::features::branches::texts;
 use raft_lab::Lab;
-use raft_lab::format::shortened;
 use raft_lab::history::branches::{Branch, BranchId, Branches, divergence_so_far};
 use raft_lab::history::walk::Difference;
+use raft_narration::format::shortened;
 use raft_sim::{Instant, Run};
 
 /// Maximum number of lanes. The other branches have no lane, and the page shows how many there are.

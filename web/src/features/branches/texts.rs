@@ -1,7 +1,7 @@
 //! Texts for branches and comparisons.
 
 use crate::i18n::Text;
-use raft_lab::say;
+use raft_narration::say;
 
 // ---- branches ---------------------------------------------------------------------------------------------
 

@@ -6,9 +6,9 @@ mod reading;
 
 use crate::features::client::texts;
 use crate::i18n;
-use raft_lab::format::seconds;
-use raft_lab::story::silence::texts as lab_texts;
-use raft_lab::story::silence::{self, silent};
+use raft_narration::format::seconds;
+use raft_narration::story::silence::texts as lab_texts;
+use raft_narration::story::silence::{self, silent};
 use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Observed, SubmissionId, SubmissionState, SubmissionView, node_name};
 
@@ -174,7 +174,7 @@ fn answer_text(answer: &Answer) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_lab::conditions::START_WRITING;
+    use raft_narration::conditions::START_WRITING;
     use raft_sim::{Action, Instant, NodeId, Settings};
 
     #[test]

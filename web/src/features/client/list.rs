@@ -3,7 +3,7 @@
 use crate::features::client::content::Submission;
 use crate::i18n;
 use crate::ui::why_button::ask;
-use raft_lab::story::why::Question;
+use raft_narration::story::why::Question;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

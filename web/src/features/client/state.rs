@@ -10,7 +10,7 @@ use crate::i18n;
 use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
-use raft_lab::topology::recipient::Recipient;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::{NodeId, letter};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};

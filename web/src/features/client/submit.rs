@@ -7,7 +7,7 @@ use crate::i18n;
 use crate::ui::icons::Icon;
 use crate::ui::translation::translatable;
 use crate::ui::widgets::focus;
-use raft_lab::topology::recipient::Recipient;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::{NodeId, node_name};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;

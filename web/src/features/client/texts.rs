@@ -1,8 +1,8 @@
 //! Texts of the command form.
 
 use crate::i18n::Text;
-use raft_lab::say;
-use raft_lab::story::silence::NoAnswerReason;
+use raft_narration::say;
+use raft_narration::story::silence::NoAnswerReason;
 use raft_sim::Letter;
 
 pub const TO_LEADER: Text = Text::new("to: leader", "an: Leader");

@@ -1,7 +1,7 @@
 //! Texts of the editor for logs.
 
 use crate::i18n::{Text, language};
-use raft_lab::say;
+use raft_narration::say;
 use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, Reading, TableError};
 
 pub(super) const FORMAT: Text = Text::new(

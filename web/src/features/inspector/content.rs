@@ -15,8 +15,8 @@ pub use crate::features::inspector::content::settings::NodeSettings;
 use crate::features::client::content::{Submission, describe_submissions};
 use crate::i18n::Text;
 use raft_lab::Selection;
-use raft_lab::story::step::Step;
-use raft_lab::story::why::Question;
+use raft_narration::story::step::Step;
+use raft_narration::story::why::Question;
 use raft_sim::{Cluster, Observed};
 
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,7 +1,7 @@
 //! Texts of the inspector.
 
 use crate::i18n::Text;
-use raft_lab::say;
+use raft_narration::say;
 use raft_sim::raft::HaltReason;
 use raft_sim::{Letter, MessageKind, PacketKind, node_name};
 

@@ -20,7 +20,7 @@ use crate::features::inspector::texts;
 use crate::i18n;
 use crate::ui::why_button::ask;
 use raft_lab::command::{Command, Facts};
-use raft_lab::story::why::Question;
+use raft_narration::story::why::Question;
 use raft_sim::{Action, EventId, node_name};
 use std::rc::Rc;
 use yew::prelude::*;

@@ -1,9 +1,9 @@
 //! Content of the invariants panel: the state of every Raft invariant, and its first
 //! violation.
 
-use raft_lab::conditions::deviations::Deviations;
 use raft_lab::narration::violation::BrokenRow;
 use raft_lab::narration::violation::Invariants;
+use raft_narration::conditions::deviations::Deviations;
 use raft_sim::{Cluster, Invariant, Observed};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

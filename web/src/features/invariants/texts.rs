@@ -1,6 +1,6 @@
 //! Texts for the panel that lists the Raft invariants.
 
-use raft_lab::say;
+use raft_narration::say;
 
 pub fn invariants(count: usize) -> String {
     say!("{count} invariants", "{count} Invarianten")

@@ -8,8 +8,8 @@ use crate::features::live::state::Msg;
 use crate::features::live::texts;
 use crate::i18n::{Text, language};
 use raft_lab::command::{Command, Facts};
-use raft_lab::format::time_of_day;
 use raft_lab::modes::real::Moment;
+use raft_narration::format::time_of_day;
 use raft_sim::story::Language;
 use yew::prelude::*;
 

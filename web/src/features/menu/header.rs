@@ -10,10 +10,10 @@ use crate::ui::icons::{Icon, mark};
 use crate::ui::link::on_plain_click;
 use crate::ui::translation::translatable;
 use raft_lab::command::{Command, Facts};
-use raft_lab::conditions::texts::variant as variant_name;
 use raft_lab::modes::place::Place;
 use raft_lab::modes::presentation::Section;
 use raft_lab::visit::Visit;
+use raft_narration::conditions::texts::variant as variant_name;
 use yew::prelude::*;
 
 /// Returns the title of the browser's tab.

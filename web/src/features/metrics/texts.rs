@@ -2,7 +2,7 @@
 
 use crate::features::metrics::content::is_time;
 use crate::i18n::{Text, grouped};
-use raft_lab::say;
+use raft_narration::say;
 use raft_sim::metrics::Kind;
 
 pub const METRICS: Text = Text::new("Metrics", "Metriken");

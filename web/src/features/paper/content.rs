@@ -4,9 +4,9 @@
 use crate::features::settings::texts as control;
 use crate::features::share::texts as share;
 use crate::i18n::{self, Text};
-use raft_lab::conditions::texts::variant;
-use raft_lab::conditions::variant::Variant;
-use raft_lab::format::{span, with_unit};
+use raft_narration::conditions::texts::variant;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::format::{span, with_unit};
 use raft_sim::{Cluster, EventId, Observed};
 
 pub fn settings(cluster: &Cluster, event: Option<EventId>) -> Vec<(Text, String)> {

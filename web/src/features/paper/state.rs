@@ -9,7 +9,7 @@ use crate::stage::layout::Insets;
 use crate::ui::geometry::Size;
 use raft_lab::Lab;
 use raft_lab::command::Command;
-use raft_lab::format::seconds;
+use raft_narration::format::seconds;
 use raft_sim::Observed;
 use yew::prelude::*;
 

@@ -11,7 +11,7 @@ use raft_lab::command::Command;
 use raft_lab::modes::place::Place;
 use raft_lab::modes::practice::{Choice, Kind, Kinds, Plan, RoundView};
 use raft_lab::modes::presentation::Section;
-use raft_lab::story::caption::Caption;
+use raft_narration::story::caption::Caption;
 use web_sys::Element;
 use yew::prelude::*;
 

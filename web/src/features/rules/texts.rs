@@ -1,7 +1,7 @@
 //! Texts of the tab *Rules*.
 
 use crate::i18n::{self, Text, language};
-use raft_lab::say;
+use raft_narration::say;
 use raft_sim::Settings;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::story::{and, rule_title};

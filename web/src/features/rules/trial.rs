@@ -6,7 +6,7 @@ use crate::browser::worker::Worker;
 use crate::browser::{now, window};
 use crate::features::rules::texts;
 use crate::i18n::{self, Text};
-use raft_lab::strip::Strip;
+use raft_narration::strip::Strip;
 use raft_sim::Recording;
 use raft_sim::edits::{EditSearch, Expression, Harm};
 use raftarium_finder::{EditRequest, Report, Stage};

@@ -1,8 +1,8 @@
 //! Texts for the scenes.
 
 use crate::i18n::Text;
-use raft_lab::say;
 use raft_lab::scenes::{LOST_MESSAGES_PER_TEN, SceneNodes};
+use raft_narration::say;
 use raft_sim::node_name;
 
 pub const SCENES: Text = Text::new("Things to try", "Zum Ausprobieren");

@@ -11,9 +11,9 @@ use raft_lab::Lab;
 use raft_lab::actions::control::{set_disks, set_timings, stall_disks};
 use raft_lab::actions::replay::{replay_with, toggle};
 use raft_lab::command::Command;
-use raft_lab::conditions::presets::Preset;
-use raft_lab::conditions::rule::{Rule, current_settings};
 use raft_lab::visit::runs::Runs;
+use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::rule::{Rule, current_settings};
 use raft_sim::{Action, DiskSettings, LinkSettings, NodeId, Observed, Settings, Timing};
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Texts for the settings of links, disks, clocks, timers and rules.
 
 use crate::i18n::Text;
-use raft_lab::format::span;
-use raft_lab::say;
+use raft_narration::format::span;
+use raft_narration::say;
 use raft_sim::LinkSettings;
 
 // ---- links ------------------------------------------------------------------------------------------------

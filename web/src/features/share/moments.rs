@@ -9,10 +9,10 @@ use crate::i18n;
 use crate::ui::icons::Icon;
 use crate::ui::widgets::TextField;
 use raft_lab::Lab;
-use raft_lab::format::seconds;
 use raft_lab::history::moments::{TEXT_CHARS_MAX, excess_words};
 use raft_lab::modes::place::Place;
 use raft_lessons::{Caption, LessonLink};
+use raft_narration::format::seconds;
 use raft_sim::link::Link;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Texts about the space-time diagram.
 
 use crate::i18n::{Text, language};
-use raft_lab::say;
+use raft_narration::say;
 
 /// Label for screen readers.
 pub const SPACETIME_LABEL: Text = Text::new(

@@ -3,10 +3,10 @@
 use crate::features::spacetime::texts;
 use crate::i18n;
 use crate::ui::icons::Icon;
-use raft_lab::format::{seconds, with_capital};
 use raft_lab::selection::cause::PickedEvent;
-use raft_lab::story::feed::Line;
-use raft_lab::story::texts::cited_reason;
+use raft_narration::format::{seconds, with_capital};
+use raft_narration::story::feed::Line;
+use raft_narration::story::texts::cited_reason;
 use raft_sim::EventId;
 use std::rc::Rc;
 use web_sys::Element;

@@ -1,4 +1,4 @@
-//! The labels of a step. `raft_lab::story::step` has its content.
+//! The labels of a step. `raft_narration::story::step` has its content.
 
 use crate::i18n::Text;
 

@@ -11,8 +11,8 @@ use crate::ui::translation::{self, translatable};
 use crate::ui::widgets::focus;
 use raft_lab::actions::rules::can_change_rules;
 use raft_lab::command::Command;
-use raft_lab::conditions::variant::Variant;
-use raft_lab::story::step::{Check, Step};
+use raft_narration::conditions::variant::Variant;
+use raft_narration::story::step::{Check, Step};
 use yew::prelude::*;
 
 const FIGURE_2: Command = Command::Variant(Variant::Figure2Only);

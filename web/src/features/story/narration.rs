@@ -2,8 +2,8 @@
 //! there are too many events.
 
 use crate::features::story::texts;
-use raft_lab::story::caption::Caption;
-use raft_lab::story::lines::Line;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::lines::Line;
 use raft_sim::EventId;
 use std::rc::Rc;
 
@@ -108,8 +108,8 @@ pub fn announce_step(caption: &Caption, previous: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_lab::story::feed::Feed;
-    use raft_lab::story::lines::LineContent;
+    use raft_narration::story::feed::Feed;
+    use raft_narration::story::lines::LineContent;
     use raft_sim::{Action, Cluster, Instant, Settings, traffic};
 
     fn line(id: u64) -> Rc<Line> {

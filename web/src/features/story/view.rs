@@ -3,10 +3,10 @@
 use crate::i18n;
 use crate::stage::scene::hue;
 use crate::ui::translation::{passage, translatable};
-use raft_lab::format::seconds;
-use raft_lab::story::feed::{FeedView, Line};
-use raft_lab::story::lines::{self, Disks, State};
-use raft_lab::story::texts;
+use raft_narration::format::seconds;
+use raft_narration::story::feed::{FeedView, Line};
+use raft_narration::story::lines::{self, Disks, State};
+use raft_narration::story::texts;
 use raft_sim::EventId;
 use raft_sim::story::Importance;
 use std::rc::Rc;

@@ -2,10 +2,10 @@
 
 use crate::features::strip::texts::key as texts;
 use crate::i18n::Text;
-use raft_lab::story::entry::is_no_op;
-use raft_lab::strip::Strip;
-use raft_lab::strip::history::Verdict;
-use raft_lab::strip::logs::{Cell, Row};
+use raft_narration::story::entry::is_no_op;
+use raft_narration::strip::Strip;
+use raft_narration::strip::history::Verdict;
+use raft_narration::strip::logs::{Cell, Row};
 use raft_sim::{EntryText, EntryView};
 
 pub(super) fn key(strip: &Strip) -> String {

@@ -11,7 +11,7 @@ use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_rect, add_text, append, document, make, move_to, set, set_flag};
 use crate::ui::geometry::{Point, Rect, decimal};
-use raft_lab::strip::{Panel, Strip};
+use raft_narration::strip::{Panel, Strip};
 use web_sys::Element;
 
 const PADDING: f64 = 14.0;

@@ -1,8 +1,8 @@
 //! Texts of the page of a strip.
 
 use crate::i18n::Text;
-use raft_lab::say;
-use raft_lab::strip::Strip;
+use raft_narration::say;
+use raft_narration::strip::Strip;
 use raft_sim::Term;
 
 pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");

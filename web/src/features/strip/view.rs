@@ -8,8 +8,8 @@ use crate::i18n::{self, Text};
 use crate::stage::board::panel::view::Panels;
 use crate::ui::cards_page::CardsPage;
 use raft_lab::command::Command;
-use raft_lab::strip::Kind;
-use raft_lab::strip::history::Verdict;
+use raft_narration::strip::Kind;
+use raft_narration::strip::history::Verdict;
 use yew::prelude::*;
 
 impl StripPage {

@@ -5,8 +5,8 @@ use crate::features::timeline::texts;
 use crate::features::timeline::writes::WritesView;
 use crate::i18n;
 use raft_lab::Lab;
-use raft_lab::format::seconds;
 use raft_lab::playback::span::Span;
+use raft_narration::format::seconds;
 use raft_sim::{Action, EventId, Instant, Invariant, Reign, Stamped, Term, Timeline, node_name};
 
 /// The maximum number of lanes for simultaneous leaders. Further leaders share the last lane.

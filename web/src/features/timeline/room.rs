@@ -4,7 +4,7 @@ use crate::features::timeline::content::{Bar, Tick, TimelineView};
 use crate::features::timeline::texts;
 use crate::features::timeline::writes::Gap;
 use crate::i18n;
-use raft_lab::format::hundredths;
+use raft_narration::format::hundredths;
 use raft_sim::Micros;
 
 /// Approximate width of a character in the timeline's small text, in pixels.

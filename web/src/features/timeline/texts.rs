@@ -1,9 +1,9 @@
 //! Texts for the timeline.
 
 use crate::i18n::Text;
-use raft_lab::format::shortened;
-use raft_lab::say;
-use raft_lab::story::entry::short;
+use raft_narration::format::shortened;
+use raft_narration::say;
+use raft_narration::story::entry::short;
 use raft_sim::kv::ClientRequest;
 use raft_sim::{Action, EntryText};
 

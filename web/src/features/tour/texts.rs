@@ -2,8 +2,8 @@
 
 use crate::i18n::Text;
 pub use crate::i18n::{AGAIN, BACK, CONTINUE};
-use raft_lab::say;
 use raft_lessons::{Decision, DecisionKind as Kind};
+use raft_narration::say;
 
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");

@@ -3,7 +3,7 @@
 use crate::features::trace::texts;
 use crate::stage::board::panel::view::Panels;
 use crate::ui::cards_page::CardsPage;
-use raft_lab::strip::trace::panels;
+use raft_narration::strip::trace::panels;
 use raft_tape::trace::{Step, Trace};
 use yew::prelude::*;
 

@@ -4,9 +4,9 @@
 use crate::features::why::texts;
 use crate::i18n;
 use crate::ui::icons::Icon;
-use raft_lab::format::{seconds, with_capital};
-use raft_lab::story::texts::cited_reason;
-use raft_lab::story::why::{Step, Why};
+use raft_narration::format::{seconds, with_capital};
+use raft_narration::story::texts::cited_reason;
+use raft_narration::story::why::{Step, Why};
 use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;

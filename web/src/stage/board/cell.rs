@@ -4,7 +4,7 @@ use crate::i18n;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::{answers, fold};
 use crate::stage::texts;
-use raft_lab::story::entry;
+use raft_narration::story::entry;
 use raft_sim::{Cluster, EntryView, NodeId, Observed};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

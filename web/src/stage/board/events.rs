@@ -4,7 +4,7 @@
 use crate::i18n;
 use crate::stage::scene::{ReplicaCount, Scene, recent_records, request_text, stores};
 use crate::stage::texts;
-use raft_lab::story::entry;
+use raft_narration::story::entry;
 use raft_sim::edits::{Name, RuleName};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};

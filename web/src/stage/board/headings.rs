@@ -8,8 +8,8 @@ use crate::stage::layout::count_as_f64;
 use crate::stage::svg::{add, add_rect, add_text, push_number, set, set_line};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::format::shortened;
 use raft_lessons::Sign;
+use raft_narration::format::shortened;
 use web_sys::Element;
 
 /// Among tiles, only each index that is a multiple of this has its number.

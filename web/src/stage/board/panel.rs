@@ -14,9 +14,9 @@ use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_rect, add_text, make, move_to, push_number, set, set_flag};
 use crate::ui::geometry::{Point, Rect};
 use layout::{LABEL_SIZE, NAME_SIZE};
-use raft_lab::story::entry::is_no_op;
-use raft_lab::strip::Panel;
-use raft_lab::strip::logs::{self, Logs};
+use raft_narration::story::entry::is_no_op;
+use raft_narration::strip::Panel;
+use raft_narration::strip::logs::{self, Logs};
 use raft_sim::{EntryView, NodeId, letter, node_name};
 use web_sys::Element;
 

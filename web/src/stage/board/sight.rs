@@ -5,8 +5,8 @@ use crate::stage::board::lag;
 use crate::stage::copies;
 use crate::stage::scene::Scene;
 use raft_lab::modes::focus::Focus;
-use raft_lab::nouns::{Marked, Noun};
-use raft_lab::story::entry::short_content;
+use raft_narration::nouns::{Marked, Noun};
+use raft_narration::story::entry::short_content;
 use raft_sim::raft::Event;
 use raft_sim::{Cluster, NodeId, NodeView};
 

@@ -11,7 +11,7 @@ use crate::stage::svg::{
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, Size};
-use raft_lab::format::shortened;
+use raft_narration::format::shortened;
 use web_sys::Element;
 
 /// The width of a character of the monospaced font, relative to the font size.

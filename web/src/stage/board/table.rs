@@ -12,9 +12,9 @@ use crate::stage::hues::HUE_COUNT;
 use crate::stage::scene::{Membership, Scene};
 use raft_lab::modes::focus::Focus;
 use raft_lab::modes::proof::Answers;
-use raft_lab::story::entry;
-use raft_lab::story::state_column::{NodeState, StateColumn};
 use raft_lessons::Sign;
+use raft_narration::story::entry;
+use raft_narration::story::state_column::{NodeState, StateColumn};
 use raft_sim::raft::Message;
 use raft_sim::{
     Cluster, Index, Letter, LogId, MessageId, Micros, NodeId, NodeView, Observed, Role, Running, node_name,

@@ -5,7 +5,7 @@ use crate::stage::board::grid::{Grid, whole_pixels};
 use crate::stage::board::remarks::width;
 use crate::stage::svg::{add, add_rect, add_text, clear, set};
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::format::shortened;
+use raft_narration::format::shortened;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;

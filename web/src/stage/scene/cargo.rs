@@ -2,8 +2,8 @@
 
 use crate::i18n;
 use crate::stage::texts;
-use raft_lab::format::shortened;
-use raft_lab::story::entry;
+use raft_narration::format::shortened;
+use raft_narration::story::entry;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::Message;
 use raft_sim::{

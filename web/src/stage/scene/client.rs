@@ -1,7 +1,7 @@
 //! What the stage shows of the clients.
 
 use crate::stage::scene::request_text;
-use raft_lab::format::hundredths;
+use raft_narration::format::hundredths;
 use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Micros, NodeId, Observed, SubmissionState, SubmissionView};
 

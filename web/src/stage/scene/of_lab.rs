@@ -9,10 +9,10 @@ use raft_lab::modes::drawing::{AbsenceReason, Messages};
 use raft_lab::modes::focus::Focus;
 use raft_lab::narration::violation::last_broken;
 use raft_lab::playback::clock::Speed;
-use raft_lab::story::caption::{Caption, has_other_quorum};
-use raft_lab::topology::disks::DiskFault;
-use raft_lab::topology::islands::islands;
-use raft_lab::topology::membership::retired;
+use raft_narration::story::caption::{Caption, has_other_quorum};
+use raft_narration::topology::disks::DiskFault;
+use raft_narration::topology::islands::islands;
+use raft_narration::topology::membership::retired;
 use raft_sim::{Cluster, EventKind, Micros, Observed, Record, Run, SubmissionState, Violation};
 
 /// Wall time in which a lost message or an overwritten entry fades out.

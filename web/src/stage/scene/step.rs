@@ -1,7 +1,7 @@
 //! What the stage shows of a step: the message that has arrived, those that leave or are lost, and the votes.
 
 use crate::stage::scene::{Fact, MessageMark, Payload, Scene};
-use raft_lab::story::step::Step;
+use raft_narration::story::step::Step;
 use raft_sim::{
     Cluster, Endpoint, Instant, LossReason, MessageContent, MessageId, MessageView, Packet, PacketKind,
 };

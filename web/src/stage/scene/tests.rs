@@ -122,7 +122,7 @@ fn client_shows_its_current_write_and_a_wait_that_grows() {
     cluster.run_until(Instant(1_000_000));
     let (node, command) = (cluster.leader().unwrap(), "set x 5".to_owned());
     cluster.act(Action::Submit { node, command }).unwrap();
-    cluster.act(raft_lab::conditions::START_WRITING).unwrap();
+    cluster.act(raft_narration::conditions::START_WRITING).unwrap();
     cluster.run_until(Instant(2_000_000));
     for node in (1..=5).map(NodeId) {
         cluster.act(Action::Stop { node }).unwrap();

@@ -3,11 +3,11 @@
 use super::submit;
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::default_run;
-use crate::conditions::rule::Rule;
-use crate::conditions::variant::Variant;
 use crate::playback::clock::Speed;
-use crate::topology::recipient::Recipient;
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::rule::Rule;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::kv::{Answer, ClientRequest, Machine};
 use raft_sim::raft::random::mix;
 use raft_sim::{Action, EntryText, Index, Micros, NodeId, Observed, Running, Settings, SubmissionState};

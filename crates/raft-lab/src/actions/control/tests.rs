@@ -3,10 +3,10 @@
 use super::*;
 use crate::actions::replay::{replay_with, what_if};
 use crate::actions::scene::{SCENE_SPEED_MAX, leave_scene, play_scene};
-use crate::conditions::rule::Rule;
 use crate::narration::notices::Offer;
 use crate::playback::clock::Speed;
 use crate::scenes::Scene;
+use raft_narration::conditions::rule::Rule;
 use raft_sim::{Instant, Settings};
 
 fn after(millis: u64) -> Lab {

@@ -6,13 +6,13 @@ use crate::actions::rules::{rewrite, set_switch};
 use crate::actions::scene::play_scene;
 use crate::actions::{client, cluster};
 use crate::command::Command;
-use crate::conditions::default_run;
 use crate::modes::given::is_at_table;
 use crate::modes::rewritten::Rewritten;
 use crate::playback::clock::Speed;
 use crate::saved::{Recent, SavedRun};
 use crate::scenes::Scene;
-use crate::strip::Strip;
+use raft_narration::conditions::default_run;
+use raft_narration::strip::Strip;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::given::{FIGURE_7, Table};
 use raft_sim::mutants::Mutant;
@@ -170,7 +170,7 @@ fn edit_after_watching_a_verdict_returns_to_figure_2() {
     let edit = Expression::parse(RuleName::Vote, "true").unwrap();
     let strip = (1..100).find_map(|seed| {
         let mut run = Run::new(Settings::plain().for_figure_2(), seed).unwrap();
-        run.act(crate::conditions::edit_action(&edit)).unwrap();
+        run.act(raft_narration::conditions::edit_action(&edit)).unwrap();
         for node in [NodeId(1), NodeId(2)] {
             run.act(Action::TimeOut { node }).unwrap();
         }

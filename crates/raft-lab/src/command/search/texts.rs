@@ -1,7 +1,7 @@
 //! The words that the search knows besides those of the lessons.
 
 use crate::command::Command;
-use crate::i18n::Text;
+use raft_narration::i18n::Text;
 
 /// Synonyms that people use to search for a command, and the words on the buttons of what it opens.
 #[rustfmt::skip]

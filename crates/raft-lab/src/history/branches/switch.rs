@@ -1,9 +1,9 @@
 //! Creates, switches, deletes and restores branches. An action at an earlier moment of a run starts a new branch.
 
-use crate::conditions::variant::without_choice;
-use crate::conditions::{default_run, sets_conditions, starts_writing};
 use crate::history::History;
 use crate::history::branches::{BranchId, Branches, INACTIVE_BRANCH_CHECKPOINTS};
+use raft_narration::conditions::variant::without_choice;
+use raft_narration::conditions::{default_run, sets_conditions, starts_writing};
 use raft_sim::{ActError, Action, EventId, Place, Run, Stamp};
 
 /// An action that the simulator has performed.

@@ -164,7 +164,7 @@ fn compared_branches_stay_at_the_same_instant() {
 fn compared_runs_are_named_by_the_setting_in_which_they_differ() {
     let mut lab = lab();
     lab.advance_to(Instant(1_000_000));
-    crate::actions::replay::what_if(&mut lab, crate::conditions::rule::Rule::PreVote);
+    crate::actions::replay::what_if(&mut lab, raft_narration::conditions::rule::Rule::PreVote);
     lab.toggle_compare();
     assert_eq!(
         lab.history().compared_names().unwrap(),

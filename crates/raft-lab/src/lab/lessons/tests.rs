@@ -2,10 +2,10 @@
 
 use super::*;
 use crate::actions::control::spread_timers;
-use crate::i18n;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour::{self, TOUR};
 use crate::playback::clock::Speed;
+use raft_narration::i18n;
 use raft_sim::{Action, Instant, NodeId, Observed, Settings};
 
 fn lab() -> Lab {
@@ -344,7 +344,7 @@ fn leader_lasts_whenever_the_learner_switches_pre_vote_on() {
         for _ in 0..hesitation {
             lab.frame(100_000);
         }
-        for action in crate::conditions::rule::Rule::PreVote.switch(true, lab.cluster()) {
+        for action in raft_narration::conditions::rule::Rule::PreVote.switch(true, lab.cluster()) {
             assert!(lab.act(action));
         }
         let is_done = (0..3_000).any(|_| {

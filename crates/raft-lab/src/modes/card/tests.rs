@@ -2,9 +2,11 @@
 
 use super::*;
 use crate::Lab;
-use crate::i18n::Language;
 use crate::playback::clock::Speed;
 use raft_lessons::{Guide, NodeNames, Piece, Sign};
+use raft_narration::i18n::Language;
+use raft_narration::story::rules::switches::card_of;
+use raft_sim::mutants::Mutant;
 use raft_sim::raft::RoleReason;
 use raft_sim::{Event, EventId, EventKind, Invariant, Observed, Settings, letter};
 use std::collections::BTreeSet;
@@ -468,6 +470,20 @@ fn mistake_in_a_card_is_reported_with_its_line_in_the_file() {
         assert!(
             report.starts_with(&format!("line {line}: ")) && report.contains(says),
             "{report}"
+        );
+    }
+}
+
+#[test]
+fn switch_is_offered_if_it_has_a_card() {
+    let cards = cards();
+    for switch in Mutant::ALL {
+        let card = cards.iter().find(|card| card.off == DisabledRule::Rule(switch));
+        assert_eq!(
+            card_of(switch),
+            card.map(|card| &card.name[..]),
+            "{}",
+            switch.name
         );
     }
 }

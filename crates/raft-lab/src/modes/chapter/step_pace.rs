@@ -1,8 +1,8 @@
 //! The rule of pace for a step of a chapter or a card: its motion lasts until a beginner has read its sentence.
 
-use crate::i18n::language;
 use crate::playback::pace::{has_only_followers, only_timers_run};
 use raft_lessons::{Guide, Progress};
+use raft_narration::i18n::language;
 use raft_sim::{Instant, Micros, Observed, Run};
 
 /// 180 words a minute.

@@ -2,9 +2,9 @@
 
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::default_run;
+use crate::narration::tests::story::judge;
 use crate::playback::clock::Speed;
-use crate::story::tests::judge;
+use raft_narration::conditions::default_run;
 use raft_sim::{Action, Instant, Micros, NodeId, Settings};
 
 #[test]

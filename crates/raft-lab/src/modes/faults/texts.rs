@@ -1,7 +1,7 @@
 //! The sentences for what the page has done.
 
-use crate::say;
-use crate::story::texts::names;
+use raft_narration::say;
+use raft_narration::story::texts::names;
 use raft_sim::Action;
 
 /// `actions` were performed together, the last one first.

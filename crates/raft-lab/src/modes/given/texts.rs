@@ -1,9 +1,9 @@
 //! The answers about a table of logs. A pair is a caption with its second line.
 
-use crate::i18n::{Text, language};
 use crate::modes::proof::Proof;
-use crate::nouns::plain_names as names;
-use crate::say;
+use raft_narration::i18n::{Text, language};
+use raft_narration::nouns::plain_names as names;
+use raft_narration::say;
 use raft_sim::given::{Candidate, Row, Table, TableError};
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{LogId, NodeId, Term, node_name};

@@ -3,13 +3,13 @@
 use super::*;
 use crate::Lab;
 use crate::actions::control;
-use crate::conditions::default_run;
-use crate::conditions::deviations::Deviations;
 use crate::modes::card::tests::cards;
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour::{self, TOUR};
 use crate::playback::clock::Speed;
 use raft_lessons::Progress;
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::deviations::Deviations;
 use raft_sim::{Micros, NodeId};
 
 fn lab(seed: u64) -> Lab {

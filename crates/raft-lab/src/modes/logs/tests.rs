@@ -4,10 +4,10 @@ use super::*;
 use crate::Lab;
 use crate::actions::replay::what_if;
 use crate::actions::rules::{rewrite, set_switch};
-use crate::conditions::deviations::Deviations;
-use crate::conditions::rule::Rule;
 use crate::modes::given::is_at_table;
 use crate::playback::clock::Speed;
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::conditions::rule::Rule;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::given::{FIGURE_7, FIGURE_8_C};
 use raft_sim::mutants::Mutant;
@@ -210,9 +210,9 @@ fn answer_says_what_it_assumes() {
 #[test]
 fn safe_entry_of_a_table_has_a_reason_and_is_not_called_uncommitted() {
     let lab = lab_with(given::FIGURE_8_E);
-    let why = crate::story::why::Why::of(
+    let why = raft_narration::story::why::Why::of(
         lab.cluster(),
-        crate::story::why::Question::Entry(NodeId(1), Index(3)),
+        raft_narration::story::why::Question::Entry(NodeId(1), Index(3)),
     );
     let text = format!("{why:?}");
     assert!(

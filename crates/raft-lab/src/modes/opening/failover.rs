@@ -1,9 +1,9 @@
 //! The sentences of the stage *Fail*. They go on for as long as only its own actions follow the leader's stop.
 
-use crate::conditions::past_actions;
 use crate::modes::faults::{event_time, is_unharmed};
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{WITHOUT_LEADER, confirmed_at, is_write};
+use raft_narration::conditions::past_actions;
 use raft_sim::raft::RoleReason;
 use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Record, Role, Run, Stamped};
 

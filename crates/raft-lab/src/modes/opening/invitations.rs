@@ -2,14 +2,14 @@
 //!
 //! All of it follows from the run, whether the visitor has acted or the page.
 
-use crate::conditions::past_actions;
 use crate::modes::faults::{Patience, event_time, has_recovered, is_unharmed};
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::elected_at;
 use crate::modes::opening::texts;
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, WITHOUT_LEADER, is_write};
-use crate::topology::islands::is_replicating;
-use crate::topology::running::{Voters, repairs};
+use raft_narration::conditions::past_actions;
+use raft_narration::topology::islands::is_replicating;
+use raft_narration::topology::running::{Voters, repairs};
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run};
 
 /// How long an action or an election is told before the next invitation.

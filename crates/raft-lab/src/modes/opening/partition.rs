@@ -1,10 +1,10 @@
 //! The sentences of the stages *Split* and *Heal*. They go on for as long as only their own actions follow the split.
 
-use crate::conditions::past_actions;
 use crate::modes::faults::has_led;
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, ON_LARGE_SIDE, ON_SMALL_SIDE, confirmed_at, is_write};
-use crate::topology::running::runs;
+use raft_narration::conditions::past_actions;
+use raft_narration::topology::running::runs;
 use raft_sim::{Action, Cluster, Instant, NodeId, Observed, Role, Run};
 
 pub(super) fn step(run: &Run) -> Option<Step> {

@@ -1,10 +1,10 @@
 //! Tells that a first cut has turned pre-vote on. The story has a row for that, but the opening shows only captions.
 
-use crate::conditions::rule::{Rule, current_settings};
-use crate::conditions::{is_cut, past_actions, starts_writing};
 use crate::modes::opening::step::elected_at;
 use crate::modes::opening::{texts, writes};
-use crate::story::caption::Caption;
+use raft_narration::conditions::rule::{Rule, current_settings};
+use raft_narration::conditions::{is_cut, past_actions, starts_writing};
+use raft_narration::story::caption::Caption;
 use raft_sim::{Action, Event, EventKind, Instant, Run};
 
 /// The caption of the client's start has room for it. Without a leader a pre-vote comes first, so the cut's own says it.

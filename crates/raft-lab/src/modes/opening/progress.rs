@@ -3,11 +3,11 @@
 pub use crate::modes::opening::invitations::Invitation;
 pub use crate::modes::opening::stages::Stage;
 
-use crate::conditions::variant::without_choice;
-use crate::conditions::{past_actions, starts_writing};
 use crate::modes::opening::stages::Stages;
 use crate::modes::opening::step::Step;
 use crate::modes::opening::{ending, teaching};
+use raft_narration::conditions::variant::without_choice;
+use raft_narration::conditions::{past_actions, starts_writing};
 use raft_sim::{Action, Run};
 
 #[derive(Clone, Debug, Default, PartialEq)]

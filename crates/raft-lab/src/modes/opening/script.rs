@@ -4,17 +4,17 @@
 //! Only *Step* holds back the client that keeps writing.
 
 use crate::EVENTS_PER_FRAME_MAX;
-use crate::conditions::split::has_write_in_flight;
-use crate::conditions::variant::without_choice;
-use crate::conditions::{default_run, past_actions, starts_writing};
 use crate::modes::faults::{Fault, PageActions};
 use crate::modes::opening::invitations::Invitation;
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::Step;
 use crate::modes::opening::{ending, failover, pre_vote, texts, writes};
 use crate::playback::pace::Script;
-use crate::story::caption::Caption;
-use crate::topology::running::repairs;
+use raft_narration::conditions::split::has_write_in_flight;
+use raft_narration::conditions::variant::without_choice;
+use raft_narration::conditions::{default_run, past_actions, starts_writing};
+use raft_narration::story::caption::Caption;
+use raft_narration::topology::running::repairs;
 use raft_sim::{Action, Run};
 
 #[derive(Clone, Debug, Default)]

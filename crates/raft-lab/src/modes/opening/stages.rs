@@ -1,10 +1,10 @@
 //! The five stages of the opening. A run begins each of them at most once, whether the visitor acts or the page.
 
-use crate::conditions::past_actions;
-use crate::i18n::Text;
 use crate::modes::faults::has_led;
 use crate::modes::opening::texts;
 use crate::modes::opening::writes::{FIRST, is_write};
+use raft_narration::conditions::past_actions;
+use raft_narration::i18n::Text;
 use raft_sim::{Action, NodeId, Observed, Run, Stamped};
 use std::collections::BTreeSet;
 

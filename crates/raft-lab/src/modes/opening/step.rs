@@ -1,9 +1,9 @@
 //! What the opening's own captions explain. Where none of them is true of the run, the story speaks.
 
-use crate::conditions::past_actions;
 use crate::modes::opening::{failover, partition, teaching};
-use crate::story::entry::short_content;
-use crate::topology::running::{Voters, runs};
+use raft_narration::conditions::past_actions;
+use raft_narration::story::entry::short_content;
+use raft_narration::topology::running::{Voters, runs};
 use raft_sim::{Action, Cluster, EntryView, Index, Instant, NodeId, Observed, Role, Run, Term};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,13 +3,13 @@
 //! After a click, the story speaks until the next sentence begins. All of it follows from the run, so *Back* and a
 //! reload show the same.
 
-use crate::conditions::past_actions;
-use crate::conditions::variant::without_choice;
 use crate::modes::faults::is_unharmed;
 use crate::modes::opening::step::{Step, entry_with, with_role};
 use crate::modes::opening::writes::{self, FIRST, is_write};
-use crate::topology::reach::Reach;
-use crate::topology::running::runs;
+use raft_narration::conditions::past_actions;
+use raft_narration::conditions::variant::without_choice;
+use raft_narration::topology::reach::Reach;
+use raft_narration::topology::running::runs;
 use raft_sim::{Action, Cluster, Event, EventKind, Index, NodeId, Observed, Record, Role, Run, Stamped};
 
 /// Returns `false` for an action that changes what the sentences take for granted.

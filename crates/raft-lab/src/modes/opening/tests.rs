@@ -19,7 +19,7 @@ use crate::modes::opening::next_write;
 use crate::modes::opening::progress::{Invitation, Stage};
 use crate::playback::clock::Speed;
 use crate::saved::SavedRun;
-use crate::topology::running::runs;
+use raft_narration::topology::running::runs;
 use raft_sim::{Action, Instant, Micros, NodeId, Observed, Role, Run};
 
 const FRAME_MICROS: u64 = 100_000;

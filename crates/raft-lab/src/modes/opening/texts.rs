@@ -3,9 +3,9 @@
 use super::invitations::Invitation;
 use super::stages::Stage;
 use super::step::Step;
-use crate::i18n::{Text, language};
-use crate::nouns::{command, node_name};
-use crate::say;
+use raft_narration::i18n::{Text, language};
+use raft_narration::nouns::{command, node_name};
+use raft_narration::say;
 use raft_sim::{Action, Term, letter};
 
 pub(super) const fn stage(stage: Stage) -> Text {

@@ -1,13 +1,13 @@
 //! The four writes of the opening, and when each is due.
 
-use crate::conditions::rule::current_settings;
-use crate::conditions::{START_WRITING, past_actions, starts_writing};
 use crate::modes::faults::{event_time, has_led};
 use crate::modes::opening::step::elected_at;
-use crate::topology::islands::{is_replicating, islands};
-use crate::topology::reach::Reach;
-use crate::topology::recipient::Recipient;
-use crate::topology::running::{Voters, runs};
+use raft_narration::conditions::rule::current_settings;
+use raft_narration::conditions::{START_WRITING, past_actions, starts_writing};
+use raft_narration::topology::islands::{is_replicating, islands};
+use raft_narration::topology::reach::Reach;
+use raft_narration::topology::recipient::Recipient;
+use raft_narration::topology::running::{Voters, runs};
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState, SubmissionView};
 
 pub(super) const FIRST: &str = "set x 5";

@@ -3,7 +3,7 @@
 use super::plan::Kind;
 use super::question::{Question, indexes, on_nodes};
 use super::situation::Delivery;
-use crate::story::safe::rank;
+use raft_narration::story::safe::rank;
 use raft_sim::edits::{Name, Value};
 use raft_sim::given::Row;
 use raft_sim::{Index, Observed};

@@ -4,7 +4,7 @@ use super::mistakes::Mistake;
 use super::plan::{Kind, Rng};
 use super::situation::{self, Delivery, ENTRIES_MAX};
 use crate::modes::proof::Proof;
-use crate::story::safe::{lacking, rank};
+use raft_narration::story::safe::{lacking, rank};
 use raft_sim::edits::{Decision, Name, RuleName};
 use raft_sim::given::{self, Candidate, Table};
 use raft_sim::{Index, LogId, NodeId, Observed, Run};

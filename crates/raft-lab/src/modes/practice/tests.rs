@@ -5,8 +5,8 @@ mod judge;
 use super::mistakes::Mistake;
 use super::*;
 use crate::Lab;
-use crate::i18n::{Language, set_language};
 use judge::Picture;
+use raft_narration::i18n::{Language, set_language};
 use raft_sim::{Index, NodeId, Observed, Settings};
 
 fn lab_with(address: &str, progress: &str) -> Lab {

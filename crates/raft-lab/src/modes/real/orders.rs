@@ -1,7 +1,7 @@
 //! Actions on real nodes, as requests to the program that serves the page.
 
-use crate::format::with_capital;
-use crate::i18n;
+use raft_narration::format::with_capital;
+use raft_narration::i18n;
 use raft_sim::{Action, Cluster, NodeId, Observed};
 use raft_tape::LiveAction;
 

@@ -158,7 +158,7 @@ fn replay_stays_in_the_past_until_the_user_returns_to_the_present() {
         |lab| lab.seek(Instant(500_000)),
         Lab::step_back,
         |lab| lab.set_speed(Speed::at_stop(3)),
-        |lab| lab.ask(crate::story::why::Question::Term(NodeId(1))),
+        |lab| lab.ask(raft_narration::story::why::Question::Term(NodeId(1))),
     ];
     for (number, leave) in leave.into_iter().enumerate() {
         leave(&mut watched.lab);

@@ -3,10 +3,10 @@
 use super::*;
 use crate::Lab;
 use crate::actions::rules::{edits_to_test, rewrite, set_switch};
-use crate::conditions::deviations::Deviations;
+use crate::narration::tests::strip::prepared::REFUTED;
 use crate::playback::clock::Speed;
-use crate::story::rules::prepared::PREPARED_EDITS;
-use crate::strip::tests::prepared::REFUTED;
+use raft_narration::conditions::deviations::Deviations;
+use raft_narration::story::rules::prepared::PREPARED_EDITS;
 use raft_sim::edits::{EditSearch, Expression, RuleName};
 use raft_sim::mutants::Mutant;
 use raft_sim::{NodeId, Settings};
@@ -14,7 +14,7 @@ use raft_sim::{NodeId, Settings};
 const FRAME_MICROS: u64 = 50_000;
 
 fn found(edit: &Expression, budget: u64) -> Option<Strip> {
-    crate::strip::tests::found(edit.rule(), edit.text(), 0, budget)
+    crate::narration::tests::strip::found(edit.rule(), edit.text(), 0, budget)
 }
 
 fn longest_log() -> Expression {

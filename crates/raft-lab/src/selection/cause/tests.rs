@@ -2,9 +2,18 @@
 
 use crate::selection::Selected;
 use crate::selection::cause::*;
-use crate::story::causes::tests::{find, submitted};
-use raft_sim::{Action, Cluster, Instant, Observed, Settings};
+use raft_sim::{Action, Cluster, Instant, NodeId, Observed, Settings};
 use std::rc::Rc;
+
+fn submitted() -> (Cluster, NodeId) {
+    let mut cluster = Cluster::new(Settings::plain(), raft_sim::OPENING_SEED).unwrap();
+    cluster.run_until(Instant(500_000));
+    let node = cluster.leader().unwrap();
+    let command = "set x 5".into();
+    cluster.act(Action::Submit { node, command }).unwrap();
+    cluster.run_until(Instant(800_000));
+    (cluster, node)
+}
 
 #[test]
 fn pointing_at_an_event_message_or_entry_highlights_related_items() {
@@ -14,7 +23,7 @@ fn pointing_at_an_event_message_or_entry_highlights_related_items() {
         record.node != Some(node)
             && matches!(&record.what, EventKind::Node(Event::Appended { first, .. }) if first.index == Index(2))
     };
-    let record = find(journal, stores);
+    let record = journal.iter().find(|record| stores(record)).unwrap();
     let highlights = Highlights::of(HoverTarget::Event(record.id), journal);
     let at = record.node.unwrap();
     assert_eq!(highlights.nodes, BTreeSet::from([at]));
@@ -47,7 +56,8 @@ fn event_highlights_a_limited_number_of_entries() {
     cluster.run_until(Instant(2_000_000));
     let journal = cluster.journal();
     let stores = |record: &raft_sim::Record| matches!(&record.what, EventKind::Node(Event::Appended { first, last, .. }) if last.index.0 - first.index.0 > 90);
-    let highlights = Highlights::of(HoverTarget::Event(find(journal, stores).id), journal);
+    let record = journal.iter().find(|record| stores(record)).unwrap();
+    let highlights = Highlights::of(HoverTarget::Event(record.id), journal);
     assert_eq!(highlights.entries.len(), HIGHLIGHTED_ENTRIES_MAX);
 }
 

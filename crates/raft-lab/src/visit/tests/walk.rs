@@ -3,7 +3,6 @@
 use super::browser::Tab;
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::{default_run, past_actions};
 use crate::modes::place::{Place, Question, Watched};
 use crate::modes::presentation::{self, Section};
 use crate::modes::proof::Proof;
@@ -12,6 +11,7 @@ use crate::visit::layout::{FullPage, Overlay, Panel, StripOf};
 use crate::visit::route::Route;
 use crate::visit::share::Subject;
 use raft_lessons::Progress;
+use raft_narration::conditions::{default_run, past_actions};
 use raft_sim::link::Link;
 use raft_sim::raft::random::mix;
 use raft_sim::{Action, Micros, NodeId, Run, Settings};

@@ -1,7 +1,7 @@
 //! Tests of what a command's row says while the client gets no answer.
 
 use super::submissions;
-use raft_lab::story::why::{Question, Why};
+use raft_narration::story::why::{Question, Why};
 use raft_sim::{Action, Cluster, Index, Instant, Micros, NodeId, Observed, PacketKind, Settings, node_name};
 
 fn with_leader() -> (Cluster, NodeId) {

@@ -4,9 +4,9 @@
 use crate::features::inspector::content::Row;
 use crate::features::inspector::texts;
 use crate::i18n;
-use raft_lab::format::seconds;
-use raft_lab::story::entry::{content, is_committed_elsewhere, state};
-use raft_lab::story::why::Question;
+use raft_narration::format::seconds;
+use raft_narration::story::entry::{content, is_committed_elsewhere, state};
+use raft_narration::story::why::Question;
 use raft_sim::{
     Cluster, EntryView, Event, EventId, EventKind, Index, Instant, LogId, NodeId, Observed, Record,
     StoreEntry, SubmissionId, node_name,

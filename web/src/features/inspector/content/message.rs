@@ -4,8 +4,8 @@
 use crate::features::inspector::content::Row;
 use crate::features::inspector::texts;
 use crate::i18n as all;
-use raft_lab::format::{seconds, span};
-use raft_lab::story::step::Step;
+use raft_narration::format::{seconds, span};
+use raft_narration::story::step::Step;
 use raft_sim::raft::{AppendReply, LogId, Message};
 use raft_sim::story::Description;
 use raft_sim::{

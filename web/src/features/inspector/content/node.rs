@@ -4,11 +4,11 @@ use crate::features::inspector::content::{NodeSettings, Row};
 use crate::features::inspector::texts;
 use crate::i18n::{self, Text};
 use crate::ui::geometry::decimal;
-use raft_lab::format::span;
-use raft_lab::story::entry::is_committed_elsewhere;
-use raft_lab::story::state_column::machine;
-use raft_lab::story::why::Question;
 use raft_lab::texts as lab_texts;
+use raft_narration::format::span;
+use raft_narration::story::entry::is_committed_elsewhere;
+use raft_narration::story::state_column::machine;
+use raft_narration::story::why::Question;
 use raft_sim::kv::Machine;
 use raft_sim::raft::{PeerStatus, ProgressState};
 use raft_sim::{

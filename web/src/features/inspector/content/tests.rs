@@ -3,8 +3,8 @@
 use super::Inspector;
 use crate::i18n;
 use raft_lab::Selection;
-use raft_lab::story::why::texts;
-use raft_lab::story::why::{Question, Why};
+use raft_narration::story::why::texts;
+use raft_narration::story::why::{Question, Why};
 use raft_sim::{Action, Cluster, Index, Instant, NodeId, Observed, Settings, Tapes, node_name};
 use raftarium_tests::host::{Host, START_UNIX_MICROS};
 

@@ -3,8 +3,8 @@
 use crate::features::inspector::content::MessageCard;
 use crate::features::inspector::texts;
 use crate::features::inspector::view::{InspectorProps, rows};
-use raft_lab::format::seconds;
-use raft_lab::story::texts::cited_reason;
+use raft_narration::format::seconds;
+use raft_narration::story::texts::cited_reason;
 use raft_sim::story::Description;
 use yew::prelude::*;
 

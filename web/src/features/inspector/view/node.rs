@@ -8,8 +8,8 @@ use crate::stage::scene::Membership;
 use crate::ui::why_button::ask;
 use crate::ui::widgets::fold;
 use raft_lab::command::{Command, Facts};
-use raft_lab::story::why::Question;
 use raft_lessons::Kind;
+use raft_narration::story::why::Question;
 use raft_sim::{Action, node_name};
 use yew::prelude::*;
 

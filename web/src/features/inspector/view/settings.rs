@@ -8,7 +8,7 @@ use crate::features::inspector::texts;
 use crate::features::inspector::view::{act, millis};
 use crate::i18n::Text;
 use crate::ui::widgets::{Slider, fold};
-use raft_lab::format::span;
+use raft_narration::format::span;
 use raft_sim::{Action, ClockSettings, DiskSettings, Micros, Running, Timing};
 use yew::prelude::*;
 

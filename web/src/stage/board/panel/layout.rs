@@ -5,8 +5,8 @@ use crate::i18n;
 use crate::stage::badge;
 use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::{Point, Rect, Size};
-use raft_lab::strip::Panel;
-use raft_lab::strip::logs::{Cell, Row};
+use raft_narration::strip::Panel;
+use raft_narration::strip::logs::{Cell, Row};
 
 pub(super) const NAME_SIZE: f64 = 12.0;
 pub(super) const LABEL_SIZE: f64 = 11.0;
@@ -230,7 +230,7 @@ fn replaced_height(row: &Row) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_lab::strip::Strip;
+    use raft_narration::strip::Strip;
     use raft_sim::given::Table;
     use raft_sim::{Run, generate};
 

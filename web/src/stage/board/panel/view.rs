@@ -5,8 +5,8 @@ use crate::i18n;
 use crate::stage::board::panel::{self, Layout};
 use crate::stage::scene::hue;
 use crate::ui::geometry::decimal;
-use raft_lab::strip::Panel;
-use raft_lab::strip::logs::Logs;
+use raft_narration::strip::Panel;
+use raft_narration::strip::logs::Logs;
 use yew::prelude::*;
 
 /// The widest logs that fit into a quarter, a third and a half of a laptop's window.

@@ -2,10 +2,10 @@
 
 use super::*;
 use crate::command::topics::own_lesson;
-use crate::i18n::{Language, set_language};
 use crate::modes::challenge::{self, CHALLENGES};
 use crate::modes::chapter::tour;
 use raft_lessons::{Caption, LessonLink, TOUR};
+use raft_narration::i18n::{Language, set_language};
 
 /// Each line has a question, the lessons that answer it, and its source.
 const ENGLISH: &str = include_str!("questions.tsv");

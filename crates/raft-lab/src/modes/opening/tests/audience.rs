@@ -3,12 +3,12 @@
 use super::{frame, text};
 use crate::Lab;
 use crate::command::Command;
-use crate::conditions::{past_actions, sets_conditions};
-use crate::nouns::Marked;
+use crate::narration::tests::story::judge::facts::Facts;
+use crate::narration::tests::story::judge::{self, Clause, Kind};
 use crate::playback::clock::Speed;
-use crate::story::caption::Caption;
-use crate::story::tests::judge::facts::Facts;
-use crate::story::tests::judge::{self, Clause, Kind};
+use raft_narration::conditions::{past_actions, sets_conditions};
+use raft_narration::nouns::Marked;
+use raft_narration::story::caption::Caption;
 use raft_sim::{Action, EventId, NodeId};
 use regex_lite::Regex;
 use std::sync::LazyLock;

@@ -5,9 +5,9 @@
 use super::audience::Audience;
 use super::visit::number_in;
 use super::*;
-use crate::conditions::rule::current_settings;
-use crate::story::entry::short_content;
-use crate::story::tests::judge::tally::Tally;
+use crate::narration::tests::story::judge::tally::Tally;
+use raft_narration::conditions::rule::current_settings;
+use raft_narration::story::entry::short_content;
 use raft_sim::Index;
 use raft_sim::raft::random::mix;
 

@@ -5,7 +5,7 @@
 use super::audience::Audience;
 use super::visit::number_in;
 use super::*;
-use crate::story::tests::judge::tally::Tally;
+use crate::narration::tests::story::judge::tally::Tally;
 use raft_sim::raft::random::mix;
 
 /// Words of the first sentences, in their order.

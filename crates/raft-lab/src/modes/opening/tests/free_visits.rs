@@ -6,7 +6,7 @@
 
 use super::visit::{Visit, commands, number_in};
 use super::*;
-use crate::story::tests::judge::tally::Tally;
+use crate::narration::tests::story::judge::tally::Tally;
 use std::ops::Range;
 
 /// Visits with three candidates in a row, or with a leader that steps down right after its successor's election.
@@ -111,7 +111,7 @@ fn first_click_on_each_link_says_what_follows() {
 
 #[test]
 fn german_captions_mark_their_nouns_too() {
-    crate::i18n::set_language(crate::i18n::Language::German);
+    raft_narration::i18n::set_language(raft_narration::i18n::Language::German);
     let mut tally = Tally::default();
     for seed in 0..number_in("RAFTARIUM_VISITS").unwrap_or(sweep::cases(24)) {
         let mut visit = Visit::new(seed, false);

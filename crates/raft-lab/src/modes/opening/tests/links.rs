@@ -4,11 +4,11 @@ use super::audience::Reader;
 use super::*;
 use crate::actions::replay::toggle;
 use crate::command::Command;
-use crate::conditions::default_run;
-use crate::conditions::rule::{Rule, current_settings};
-use crate::story::caption::Caption;
-use crate::story::lines::Line;
-use crate::story::tests::judge::{self, facts::Facts};
+use crate::narration::tests::story::judge::{self, facts::Facts};
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::rule::{Rule, current_settings};
+use raft_narration::story::caption::Caption;
+use raft_narration::story::lines::Line;
 use raft_sim::raft::random::mix;
 use std::rc::Rc;
 
@@ -153,7 +153,7 @@ fn write_that_a_short_split_delays_is_not_called_stopped_once_it_is_committed() 
     for millis in (0..200).step_by(10) {
         let mut visit = Visit::at(millis / 10);
         // Without a second client, so that the routine writes go on.
-        let groups = vec![crate::conditions::split::first_side(visit.lab.cluster())];
+        let groups = vec![raft_narration::conditions::split::first_side(visit.lab.cluster())];
         visit.act(|lab| _ = lab.act(Action::Partition { groups }));
         visit.watch(millis);
         let leader_status = |lab: &Lab| Some(lab.cluster().node(lab.cluster().leader()?)?.status.clone());
@@ -281,10 +281,13 @@ fn removed_node_is_told_as_removed_and_can_leave_the_stage() {
     let cluster = visit.lab.cluster();
     let entries = (1..9).filter_map(|index| cluster.entry(NodeId(1), raft_sim::Index(index)));
     let labels: Vec<_> = entries
-        .map(|entry| crate::story::entry::label(cluster, &entry))
+        .map(|entry| raft_narration::story::entry::label(cluster, &entry))
         .collect();
     assert!(labels.contains(&"\u{2212}B".to_owned()), "{labels:?}");
     let remedy = visit.lab.caption().remedy.unwrap();
     visit.lab.act_all(remedy.actions);
-    assert_eq!(crate::topology::membership::retired(visit.lab.run()), [node]);
+    assert_eq!(
+        raft_narration::topology::membership::retired(visit.lab.run()),
+        [node]
+    );
 }

@@ -1,7 +1,7 @@
 //! A sweep over what visitors do in the opening: any stop, cut or partition, at moments that a seed chooses.
 
 use super::*;
-use crate::story::tests::judge::{self, Clause, facts::Facts};
+use crate::narration::tests::story::judge::{self, Clause, facts::Facts};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::command::Command;
-use crate::story::caption::Caption;
+use raft_narration::story::caption::Caption;
 
 struct Shown {
     caption: Caption,

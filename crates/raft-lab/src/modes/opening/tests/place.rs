@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::actions::replay::toggle;
-use crate::conditions::default_run;
-use crate::conditions::rule::{Rule, current_settings};
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::rule::{Rule, current_settings};
 
 #[test]
 fn opening_goes_on_after_a_lesson_the_lab_or_a_reload() {

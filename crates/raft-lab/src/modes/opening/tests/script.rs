@@ -2,10 +2,10 @@
 
 use super::audience::Audience;
 use super::*;
-use crate::conditions::rule::current_settings;
-use crate::conditions::variant::without_choice;
-use crate::story::caption::Caption;
-use crate::story::feed::Feed;
+use raft_narration::conditions::rule::current_settings;
+use raft_narration::conditions::variant::without_choice;
+use raft_narration::story::caption::Caption;
+use raft_narration::story::feed::Feed;
 
 /// Returns the milliseconds between the first and the deciding vote, the same for the acknowledgements of
 /// the first write, and the number of candidates.
@@ -293,7 +293,7 @@ fn early_pause_or_split_in_the_lab_shows_its_cost() {
 
 #[test]
 fn answer_to_a_typed_command_stays_in_the_caption_of_the_lab() {
-    use crate::topology::recipient::Recipient;
+    use raft_narration::topology::recipient::Recipient;
     let mut lab = lab_with_a_leader();
     crate::actions::client::submit(&mut lab, "set y 1", Recipient::Leader);
     crate::actions::client::submit(&mut lab, "get y", Recipient::Leader);

@@ -7,12 +7,12 @@ use super::*;
 use crate::actions::client;
 use crate::actions::control::choose_preset;
 use crate::command::Command;
-use crate::conditions::default_run;
-use crate::conditions::presets::Preset;
-use crate::conditions::variant::Variant;
 use crate::modes::faults::Undo;
-use crate::story::tests::judge::facts::Facts;
-use crate::story::tests::judge::rows;
+use crate::narration::tests::story::judge::facts::Facts;
+use crate::narration::tests::story::judge::rows;
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::variant::Variant;
 use raft_sim::Settings;
 use raft_sim::raft::random::mix;
 

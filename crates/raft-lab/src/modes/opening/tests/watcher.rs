@@ -2,8 +2,8 @@
 
 use super::audience::Audience;
 use super::*;
-use crate::i18n::{Language, set_language};
-use crate::story::entry::label;
+use raft_narration::i18n::{Language, set_language};
+use raft_narration::story::entry::label;
 use raft_sim::{Index, MessageKind, PacketKind};
 
 /// A caption, and what was in sight while it stood.

@@ -1,7 +1,7 @@
 //! Tests the event descriptions that the page shows for real nodes and their clients.
 
 use super::*;
-use crate::story::why::{Question, Why};
+use raft_narration::story::why::{Question, Why};
 
 fn titles(lab: &Lab) -> Vec<String> {
     lab.narration().story().iter().map(|line| line.title()).collect()
@@ -184,14 +184,19 @@ fn real_cluster_has_the_node_numbers_and_clock_times_of_its_terminal() {
     watched.watch_for(2_000);
     let (titles, name) = (titles(&watched.lab), format!("#{} ", leader.0));
     assert!(titles.iter().any(|title| title.starts_with(&name)), "{titles:?}");
-    assert_eq!(crate::format::seconds(watched.lab.now()).matches(':').count(), 2);
+    assert_eq!(
+        raft_narration::format::seconds(watched.lab.now())
+            .matches(':')
+            .count(),
+        2
+    );
     Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
     assert_eq!(raft_sim::node_name(leader), raft_sim::letter(leader));
 }
 
 #[test]
 fn past_of_a_real_cluster_has_steps_with_rules_in_both_directions() {
-    use crate::story::step::tests::{Judge, text};
+    use crate::narration::tests::step::{Judge, text};
     use raft_sim::Direction;
 
     let mut watched = LiveFixture::new();

@@ -1,7 +1,7 @@
 //! Tests that the board of a first visit shows what each caption is about, and no more.
 
 use super::*;
-use raft_lab::story::caption::Caption;
+use raft_narration::story::caption::Caption;
 
 /// Returns the caption and the board of each frame of a visit in which the page causes the faults.
 fn watch() -> Vec<(Caption, Table)> {

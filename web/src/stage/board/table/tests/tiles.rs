@@ -157,8 +157,11 @@ fn entry_that_a_caption_names_is_in_sight_and_marked() {
         let (caption, mut scene) = (lab.caption(), Scene::of(&lab, Motion::Smooth));
         scene.emphasise(&caption, &lab);
         let table = Table::of(lab.cluster(), &scene, &lab.focus(), phone());
-        let pieces = caption.marked.iter().flat_map(raft_lab::nouns::Marked::pieces);
-        for (text, _) in pieces.filter(|(_, noun)| *noun == Some(raft_lab::nouns::Noun::Command)) {
+        let pieces = caption
+            .marked
+            .iter()
+            .flat_map(raft_narration::nouns::Marked::pieces);
+        for (text, _) in pieces.filter(|(_, noun)| *noun == Some(raft_narration::nouns::Noun::Command)) {
             let has_it = |node| {
                 let entries =
                     (1..=longest(lab.cluster())).filter_map(|index| lab.cluster().entry(node, Index(index)));

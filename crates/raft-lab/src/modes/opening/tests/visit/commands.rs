@@ -6,8 +6,8 @@ use crate::actions::member::{self, JointMode};
 use crate::actions::{client, cluster};
 use crate::command::{Command, Facts, Group, TABLE};
 use crate::selection::messages::in_flight;
-use crate::topology::membership::Membership;
-use crate::topology::recipient::Recipient;
+use raft_narration::topology::membership::Membership;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::{NodeId, Observed};
 
 const TYPED: [&str; 6] = ["set y #", "set x #", "add z #", "cas x 5 #", "delete z", "get x"];

@@ -1,0 +1,187 @@
+//! Holds the outages that are marked and told against those that follow from the client's requests.
+
+use super::*;
+use crate::Lab;
+use crate::actions::client;
+use crate::command::{Command, Facts};
+use crate::playback::clock::Speed;
+use raft_narration::conditions::default_run;
+use raft_narration::conditions::variant::Variant;
+use raft_narration::format::hundredths;
+use raft_sim::raft::random::mix;
+use raft_sim::{EventId, EventKind, Record, SubmissionId};
+use std::collections::BTreeMap;
+
+#[derive(Debug)]
+struct Request {
+    sent: Instant,
+    /// The time of the answer, and its sender.
+    confirmed: Option<(Instant, Option<NodeId>)>,
+}
+
+/// What a client's own log would have.
+#[derive(Default)]
+struct Requests {
+    all: BTreeMap<SubmissionId, Request>,
+    /// The sender of the latest message that has arrived.
+    sender: Option<NodeId>,
+    next: EventId,
+}
+
+impl Requests {
+    fn note(&mut self, record: &Record) {
+        self.next = EventId(record.id.0 + 1);
+        match record.what {
+            EventKind::Asked { submission, .. } => {
+                self.all.entry(submission).or_insert(Request {
+                    sent: record.at,
+                    confirmed: None,
+                });
+            }
+            EventKind::Delivered(packet) => self.sender = packet.name.from.node(),
+            EventKind::Answered { submission, .. } => {
+                self.all.get_mut(&submission).unwrap().confirmed = Some((record.at, self.sender));
+            }
+            _ => {}
+        }
+    }
+
+    /// From the first write that waits until the next that is confirmed, if that is unusually long.
+    fn outages(&self) -> Vec<(Instant, Option<Instant>)> {
+        let confirmations = self
+            .all
+            .iter()
+            .filter_map(|(id, request)| Some((request.confirmed?, *id)));
+        let mut confirmations = Vec::from_iter(confirmations);
+        confirmations.sort();
+        let mut outages = Vec::new();
+        let mut earlier = vec![0, 0];
+        let mut previous = ((Instant::ZERO, None), None);
+        for ((to, leader), id) in confirmations {
+            let ((confirmed_at, former), newest) = previous;
+            // A write that a later one has overtaken waits only if its client still asks for it.
+            let waits = |(other, request): &(&SubmissionId, &Request)| {
+                Some(**other) > newest || request.confirmed.is_some_and(|(at, _)| at > confirmed_at)
+            };
+            let from = self.all.iter().find(waits).unwrap().1.sent.max(confirmed_at);
+            let wait = to.since(from).0;
+            let is_unusual = earlier.iter().rev().take(2).any(|earlier| wait >= 2 * earlier);
+            if wait >= 200_000 && (is_unusual || leader != former) {
+                outages.push((from, Some(to)));
+            }
+            earlier.push(wait);
+            previous = ((to, leader), newest.max(Some(id)));
+        }
+        outages
+    }
+}
+
+/// Three to seven nodes of either variant, with a client that retries soon or late.
+fn writing_lab(seed: u64) -> Lab {
+    let mut settings = match seed % 3 {
+        0 => default_run::settings(),
+        1 => Settings::plain().for_traffic(),
+        _ => Settings::plain().with_known_client(),
+    };
+    settings.nodes = 3 + u32::try_from(mix(seed, 0) % 5).unwrap();
+    if seed % 4 > 1 {
+        settings = settings.for_figure_2();
+    }
+    let variant = if seed % 4 == 3 {
+        Variant::Figure2Only
+    } else {
+        Variant::WithExtensions
+    };
+    let mut lab = Lab::with(
+        variant.start_with_exact(settings, seed, None).unwrap(),
+        Speed::default(),
+    );
+    lab.advance_to(Instant(2_000_000));
+    client::set_writing(&mut lab, true);
+    lab
+}
+
+#[test]
+fn marked_outages_are_those_of_the_requests() {
+    use Command::{PauseNode, RepairAll, SlowDisk, SplitNetwork, Stop, TimeOut};
+    /// A disk stalls between two writes, long after another was slowed.
+    const RARE_SEED: u64 = 172;
+    let mut total = 0;
+    for seed in sweep::sample(0..200).chain([RARE_SEED]) {
+        let mut lab = writing_lab(seed);
+        let mut requests = Requests::default();
+        let mut play = |lab: &mut Lab, millis| {
+            for _ in 0..millis / 20 {
+                lab.advance_to(lab.now().plus(Micros::from_millis(20)));
+                let findings = judge::findings(&lab.caption(), lab.cluster());
+                assert_eq!(findings, [""; 0], "seed {seed} at {}", lab.now());
+            }
+            let records = lab.cluster().journal().since(requests.next);
+            records.for_each(|record| requests.note(record));
+        };
+        for step in 1..=6 {
+            let draw = |salt: u64, limit: u64| mix(seed, 10 * step + salt) % limit;
+            play(&mut lab, 20 + draw(0, 1_500));
+            let any = NodeId(1 + u32::try_from(draw(1, lab.cluster().nodes().into())).unwrap());
+            let node = lab.cluster().leader().filter(|_| draw(2, 3) > 0).unwrap_or(any);
+            let commands = [
+                Stop,
+                PauseNode,
+                SlowDisk,
+                SplitNetwork,
+                TimeOut,
+                RepairAll,
+                RepairAll,
+            ];
+            match commands.get(usize::try_from(draw(3, 9)).unwrap()) {
+                Some(command) if command.available(&Facts::of(&lab, Some(node))) => {
+                    command.run_on(node, &mut lab);
+                }
+                _ if node != any => lab.toggle_link(node.min(any), node.max(any)),
+                _ => _ = lab.act(Action::StallDisk { node }),
+            }
+        }
+        play(&mut lab, 1_000);
+        RepairAll.run(&mut lab);
+        play(&mut lab, 4_000);
+        let marked = lab.run().writes().outages().iter();
+        let marked = Vec::from_iter(marked.map(|outage| (outage.from, outage.to)));
+        assert_eq!(marked, requests.outages(), "seed {seed}");
+        total += marked.len();
+    }
+    println!("{total} outages");
+    assert!(total > 0);
+}
+
+/// The broken link of Cloudflare's outage in 2020, with a client that retries only after a second.
+#[test]
+fn caption_tells_the_sum_of_the_outages_that_one_cut_link_causes() {
+    let mut longest_series = 0;
+    for seed in 0..12 {
+        let mut visit = Visit::new(settings());
+        let settings = Settings {
+            nodes: 3,
+            ..Settings::plain().with_known_client().for_figure_2()
+        };
+        visit.run = Run::new(settings, seed).unwrap();
+        visit.play(1_500);
+        visit.act(raft_narration::conditions::START_WRITING, 500);
+        let a = visit.run.cluster().leader().unwrap();
+        let b = NodeId(a.0 % 3 + 1);
+        visit.act(Action::CutBoth { a, b }, 0);
+        visit.run.advance_to(Instant(12_000_000));
+        visit.look();
+        let outages = visit.run.writes().outages();
+        let lengths = outages
+            .iter()
+            .map(|outage| outage.to.unwrap().since(outage.from).0);
+        let total = hundredths(Micros(lengths.sum()));
+        let says = visit.caption().says;
+        assert!(
+            says.starts_with("Writes resumed") && says.contains(&total),
+            "seed {seed}: {says} {outages:?}"
+        );
+        longest_series = longest_series.max(outages.len());
+    }
+    assert!(longest_series >= 3);
+}
