@@ -1,6 +1,7 @@
-//! Languages of the event descriptions: number formats, and the `tr!` macro for translated sentences.
+//! Languages of the event descriptions: number formats, and the `say!` macro for translated sentences.
 
 use raft::Micros;
+use std::cell::Cell;
 use std::fmt::Display;
 
 /// Language of the event descriptions and of the web page.
@@ -14,7 +15,7 @@ pub enum Language {
 }
 
 impl Language {
-    /// Returns the one of the two texts that is in this language. Use `tr!` for sentences that contain
+    /// Returns the one of the two texts that is in this language. Use `say!` for sentences that contain
     /// values.
     #[must_use]
     pub const fn choose(self, english: &'static str, german: &'static str) -> &'static str {
@@ -89,9 +90,28 @@ fn grouped(digits: &str, between: char) -> String {
     text
 }
 
-/// Formats a sentence in the given language. Takes the English and the German format string, then their
+thread_local! {
+    static CURRENT: Cell<Language> = const { Cell::new(Language::English) };
+}
+
+/// Returns the language of this thread, in which [`say!`](crate::say) writes unless it is given one. No run depends on it.
+#[must_use]
+pub fn language() -> Language {
+    CURRENT.get()
+}
+
+/// Changes the language of this thread.
+pub fn set_language(language: Language) {
+    CURRENT.set(language);
+}
+
+/// Formats a sentence. Takes a language unless it is the thread's, the English and the German format string, and then their
 /// values. A sentence that is not translated yet has only the English one.
-macro_rules! tr {
+#[macro_export]
+macro_rules! say {
+    ($english:literal $($rest:tt)*) => {
+        $crate::say!($crate::story::language(), $english $($rest)*)
+    };
     ($language:expr, $english:literal, $german:literal $(, $value:expr)* $(,)?) => {
         match $language {
             $crate::story::Language::English => format!($english $(, $value)*),
@@ -99,7 +119,7 @@ macro_rules! tr {
         }
     };
     ($language:expr, $english:literal $(, $value:expr)* $(,)?) => {
-        tr!($language, $english, $english $(, $value)*)
+        $crate::say!($language, $english, $english $(, $value)*)
     };
 }
 
@@ -112,7 +132,7 @@ mod tests {
     fn sentence_without_german_is_shown_in_english() {
         let term = 3;
         assert_eq!(
-            tr!(Language::German, "term {term}, entry {}", term + 1),
+            say!(Language::German, "term {term}, entry {}", term + 1),
             "term 3, entry 4"
         );
     }

@@ -25,7 +25,7 @@ mod stepping_down;
 mod tests;
 mod violations;
 
-pub use crate::language::Language;
+pub use crate::language::{Language, language, set_language};
 pub use actions::acted;
 use clients::command;
 pub use clients::{answer, entry_text, store_entry};
@@ -114,7 +114,7 @@ pub fn describe_from(journal: &Journal, record: &Record, language: Language) -> 
         EventKind::Superseded { submission, .. } => {
             let mut description = describe_in(record, language);
             if let Some(command) = clients::asked(journal, record, *submission) {
-                description.says = tr!(
+                description.says = say!(
                     language,
                     "learns that {command} will never be applied",
                     "erfährt, dass {command} nie angewendet wird"
@@ -129,7 +129,7 @@ pub fn describe_from(journal: &Journal, record: &Record, language: Language) -> 
             let mut description = describe_in(record, language);
             if let Some(waited) = slow_write(journal, record) {
                 let waited = language.rounded(waited);
-                description.says = tr!(
+                description.says = say!(
                     language,
                     "confirms a write after {waited}",
                     "bestätigt einen Schreibvorgang nach {waited}"
@@ -186,7 +186,7 @@ pub fn and(language: Language, names: &[String]) -> String {
     match names.split_last() {
         Some((last, rest)) if !rest.is_empty() => {
             let rest = rest.join(", ");
-            tr!(language, "{rest} and {last}", "{rest} und {last}")
+            say!(language, "{rest} and {last}", "{rest} und {last}")
         }
         _ => names.concat(),
     }
@@ -195,7 +195,7 @@ pub fn and(language: Language, names: &[String]) -> String {
 /// Formats an entry: "entry 4 of term 2".
 fn entry(language: Language, entry: LogId) -> String {
     let (index, term) = (entry.index, entry.term);
-    tr!(
+    say!(
         language,
         "entry {index} of term {term}",
         "Eintrag {index} aus Term {term}"
@@ -205,13 +205,13 @@ fn entry(language: Language, entry: LogId) -> String {
 /// Formats a range of entries: "entry 4", "entries 4 and 5", "entries 4 to 6".
 fn entries(language: Language, first: u64, last: u64) -> String {
     match last.saturating_sub(first) {
-        0 => tr!(language, "entry {first}", "Eintrag {first}"),
-        1 => tr!(
+        0 => say!(language, "entry {first}", "Eintrag {first}"),
+        1 => say!(
             language,
             "entries {first} and {last}",
             "die Einträge {first} und {last}"
         ),
-        _ => tr!(
+        _ => say!(
             language,
             "entries {first} to {last}",
             "die Einträge {first} bis {last}"

@@ -2,7 +2,7 @@
 
 use crate::i18n::{Text, language};
 use raft_narration::format::with_capital;
-use raft_narration::say;
+use raft_sim::say;
 
 // ---- opening recordings ----
 

@@ -1,7 +1,7 @@
 //! Texts about real clusters that the stage shows.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const CRASH_TEXT: Text = Text::new(
     "This page hit a bug and stopped. A real cluster keeps running: reload the page to see it again. The report shows what went wrong.",

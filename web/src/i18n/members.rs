@@ -1,7 +1,7 @@
 //! Texts about members, snapshots and disabled commands that the stage shows.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const OLD: Text = Text::new("old", "alt");
 pub const NEW: Text = Text::new("new", "neu");

@@ -1,8 +1,7 @@
 //! Texts for the logs, the story, the inspector, the timeline and the settings.
 
 use crate::i18n::Text;
-use raft_narration::say;
-use raft_sim::Letter;
+use raft_sim::{Letter, say};
 
 // ---- logs ----
 

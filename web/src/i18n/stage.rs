@@ -1,8 +1,7 @@
 //! Texts for nodes, links, messages and the client on the stage.
 
 use crate::i18n::{Text, language, loss};
-use raft_narration::say;
-use raft_sim::{Letter, LossReason, MessageId, MessageKind, PacketKind, story};
+use raft_sim::{Letter, LossReason, MessageId, MessageKind, PacketKind, say, story};
 
 // ---- nodes, links and messages ----
 

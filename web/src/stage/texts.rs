@@ -2,8 +2,8 @@
 
 use crate::i18n::Text;
 use crate::stage::scene::ClientState;
-use raft_narration::say;
 use raft_narration::topology::disks::DiskFault;
+use raft_sim::say;
 use std::fmt::Display;
 
 pub const LOGS: Text = Text::new("The logs", "Die Logs");

@@ -12,12 +12,11 @@ use crate::parts::Parts;
 use crate::playback::Frame;
 use raft_narration::format::with_capital;
 use raft_narration::i18n::language;
-use raft_narration::say;
 use raft_narration::story::caption::Caption;
 use raft_narration::story::entry::{command_text, short};
 use raft_narration::strip::{Panel, Strip};
 use raft_sim::edits::Harm;
-use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, Observed, Recording, Run};
+use raft_sim::{Action, Cluster, Event, EventKind, Instant, Micros, Observed, Recording, Run, say};
 use std::rc::Rc;
 
 /// How long before its first fault or panel a run begins to play. Its first election is nothing new.

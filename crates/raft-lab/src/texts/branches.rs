@@ -1,7 +1,7 @@
 //! Texts about branches.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub(crate) fn what_if(number: u32) -> String {
     say!("what if {number}", "Was-wäre-wenn {number}")

@@ -1,8 +1,7 @@
 //! Texts about real clusters.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
-use raft_sim::{NodeId, node_name};
+use raft_sim::{NodeId, node_name, say};
 
 pub(crate) const ONLY_AT_PRESENT: Text = Text::new(
     "You can act on the real cluster only in the present.",

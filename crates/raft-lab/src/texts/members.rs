@@ -1,7 +1,7 @@
 //! Texts about members, snapshots and disabled commands.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub(crate) const TRANSFER_IN_PROGRESS: Text = Text::new(
     "Leadership is being transferred. Wait until that is done.",

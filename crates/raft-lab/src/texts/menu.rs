@@ -1,8 +1,7 @@
 //! Texts of the menu and the palette that the command table does not contain.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
-use raft_sim::Letter;
+use raft_sim::{Letter, say};
 
 pub fn select_node(node: Letter) -> String {
     say!("Select node {node}", "Knoten {node} wählen")

@@ -1,8 +1,7 @@
 //! Texts about jumps in time.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
-use raft_sim::{Direction, JumpTo};
+use raft_sim::{Direction, JumpTo, say};
 
 pub(crate) const NO_SUCH_EVENT: Text = Text::new(
     "This run ends before that event.",

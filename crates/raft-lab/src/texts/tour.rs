@@ -1,7 +1,7 @@
 //! Texts about what a challenge allows.
 
 use raft_narration::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub(crate) const NOT_ALLOWED: Text = Text::new(
     "That is not allowed in this challenge. Try again.",

@@ -2,7 +2,7 @@
 
 use crate::texts::solved;
 use raft_narration::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 // ---- addresses ----
 

@@ -5,8 +5,7 @@ use crate::conditions::rule::Rule;
 use crate::conditions::variant::Variant;
 use crate::format::span;
 use crate::i18n::Text;
-use crate::say;
-use raft_sim::{Cluster, Micros, NodeId};
+use raft_sim::{Cluster, Micros, NodeId, say};
 
 pub const fn preset(preset: Preset) -> Text {
     match preset {

@@ -3,23 +3,9 @@
 //! The language is a variable of the thread, because texts are needed everywhere. The page has one thread, and each test
 //! has its own. Recordings do not depend on the language.
 
-pub use raft_sim::story::Language;
-use std::cell::Cell;
+pub use raft_sim::story::{Language, language, set_language};
 use std::fmt;
 use std::ops::Deref;
-
-thread_local! {
-    static CURRENT_LANGUAGE: Cell<Language> = const { Cell::new(Language::English) };
-}
-
-pub fn language() -> Language {
-    CURRENT_LANGUAGE.get()
-}
-
-/// Changes the language of this thread.
-pub fn set_language(language: Language) {
-    CURRENT_LANGUAGE.set(language);
-}
 
 /// A text in English and German.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,24 +73,10 @@ impl From<Text> for String {
     }
 }
 
-/// Formats a text in the current language. Takes two format strings, English first, then German.
-/// A text that is not translated yet has only the English one.
-#[macro_export]
-macro_rules! say {
-    ($english:literal $(,)?) => {
-        $crate::say!($english, $english)
-    };
-    ($english:literal, $german:literal $(,)?) => {
-        match $crate::i18n::language() {
-            $crate::i18n::Language::English => format!($english),
-            $crate::i18n::Language::German => format!($german),
-        }
-    };
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use raft_sim::say;
 
     #[test]
     fn text_without_german_is_shown_in_english() {

@@ -5,8 +5,7 @@ mod simulator;
 
 pub use crate::i18n::language::{Language, Text, language, set_language};
 pub use crate::i18n::simulator::*;
-use crate::say;
-use raft_sim::{Action, Letter, LossReason};
+use raft_sim::{Action, Letter, LossReason, say};
 
 pub const KEY_SPACE: Text = Text::new("Space", "Leertaste");
 pub const KEY_HOME: Text = Text::new("Home", "Pos1");

@@ -4,8 +4,7 @@ use crate::format::span;
 use crate::i18n::{Text, language};
 pub use crate::nouns::names;
 use crate::nouns::node_name;
-use crate::say;
-use raft_sim::{Micros, NodeId, Term};
+use raft_sim::{Micros, NodeId, Term, say};
 
 pub const STORY: Text = Text::new("Story", "Verlauf");
 pub const EMPTY: Text = Text::new("Nothing has happened yet.", "Noch ist nichts passiert.");

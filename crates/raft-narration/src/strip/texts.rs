@@ -4,13 +4,12 @@ use super::facts::Fact;
 use crate::conditions::deviations::Deviations;
 use crate::format::with_capital;
 use crate::i18n::{self, Text, language};
-use crate::say;
 use crate::story::entry::{command_text, is_no_op, short, short_content};
 use raft_sim::edits::{Decision, Harm, Name, Rpc, RuleName, Value};
 use raft_sim::story::{self, and};
 use raft_sim::{
     Action, Cluster, EntryView, EventKind, Index, LogId, MessageKind, NodeId, Observed, Packet, PacketKind,
-    Term, Violation, node_name,
+    Term, Violation, node_name, say,
 };
 
 pub(super) const YOURS_DIFFERS: Text = Text::new("your rule differs", "deine Regel weicht ab");

@@ -37,33 +37,33 @@ impl Reading {
     #[must_use]
     pub fn sentence(&self, language: Language) -> String {
         let mut text = match self.table.rows().len() {
-            1 => tr!(language, "1 node", "1 Knoten"),
-            count => tr!(language, "{count} nodes", "{count} Knoten"),
+            1 => say!(language, "1 node", "1 Knoten"),
+            count => say!(language, "{count} nodes", "{count} Knoten"),
         };
         let rows = self.table.rows();
         let repeats = |row: &&Row| rows.iter().filter(|other| other.label == row.label).count() > 1;
         if let Some(label) = rows.iter().filter(repeats).find_map(|row| row.label.as_ref()) {
-            text += &tr!(
+            text += &say!(
                 language,
                 "; several are called “{label}”",
                 "; mehrere heißen „{label}“"
             );
         }
         if self.is_quoted {
-            text += &tr!(
+            text += &say!(
                 language,
                 "; the labels are in quotes, so each line is read as written",
                 "; die Namen stehen in Anführungszeichen, also gilt jede Zeile wörtlich"
             );
         }
         if let Some((line, first)) = self.indexes {
-            text += &tr!(
+            text += &say!(
                 language,
                 "; line {line} is the row of indexes",
                 "; Zeile {line} enthält die Indizes"
             );
             if first != 1 {
-                text += &tr!(
+                text += &say!(
                     language,
                     ", and its {first} is entry 1 here",
                     ", und ihre {first} ist hier Eintrag 1"
@@ -74,14 +74,14 @@ impl Reading {
         match (lines.len(), lines.join(", ")) {
             (0, _) => {}
             (1, line) => {
-                text += &tr!(
+                text += &say!(
                     language,
                     "; line {line} is skipped",
                     "; Zeile {line} wird übergangen"
                 );
             }
             (_, lines) => {
-                text += &tr!(
+                text += &say!(
                     language,
                     "; lines {lines} are skipped",
                     "; die Zeilen {lines} werden übergangen"

@@ -21,7 +21,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
     let name = |node: &NodeId| node_name(*node).to_string();
     let link = |from: &NodeId, to: &NodeId| {
         let (from, to) = (node_name(*from), node_name(*to));
-        tr!(
+        say!(
             language,
             "the link from {from} to {to}",
             "die Verbindung von {from} nach {to}"
@@ -29,14 +29,14 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
     };
     let pair = |a: &NodeId, b: &NodeId| {
         let (a, b) = (node_name(*a), node_name(*b));
-        tr!(
+        say!(
             language,
             "the link between {a} and {b}",
             "die Verbindung zwischen {a} und {b}"
         )
     };
-    let clock = |node: &NodeId| tr!(language, "{}'s clock", "die Uhr von {}", name(node));
-    let disk = |node: &NodeId| tr!(language, "{}'s disk", "die Platte von {}", name(node));
+    let clock = |node: &NodeId| say!(language, "{}'s clock", "die Uhr von {}", name(node));
+    let disk = |node: &NodeId| say!(language, "{}'s disk", "die Platte von {}", name(node));
     match action {
         Action::Cut { from, to } => (link(from, to), say("is cut", "wird getrennt")),
         Action::Mend { from, to } => (link(from, to), say("is healed", "wird wiederhergestellt")),
@@ -49,7 +49,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         ),
         Action::SetLink { from, to, settings } => (
             link(from, to),
-            tr!(
+            say!(
                 language,
                 "is set to {}",
                 "bekommt {}",
@@ -58,7 +58,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         ),
         Action::SetAllLinks { settings } => (
             say("all links", "alle Verbindungen"),
-            tr!(
+            say!(
                 language,
                 "are set to {}",
                 "bekommen {}",
@@ -67,11 +67,11 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         ),
         Action::Submit { node, command: text } => (
             command(text),
-            tr!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
+            say!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
         ),
         Action::SubmitOnce { node, command: text } => (
             command(text),
-            tr!(
+            say!(
                 language,
                 "is submitted once to {}",
                 "wird einmal an {} gesendet",
@@ -95,7 +95,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         }
         Action::DelayMessage { name, by } => {
             let by = language.number(by);
-            let says = tr!(language, "is delayed by {by}", "wird um {by} verzögert");
+            let says = say!(language, "is delayed by {by}", "wird um {by} verzögert");
             (message(language, *name), says)
         }
         Action::AddNode => (say("a node", "ein Knoten"), say("is added", "kommt hinzu")),
@@ -103,12 +103,12 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             let changes = changes(language, change);
             (
                 name(node),
-                tr!(language, "is asked to {changes}", "soll {changes}"),
+                say!(language, "is asked to {changes}", "soll {changes}"),
             )
         }
         Action::Transfer { node, to } => {
             let to = node_name(*to);
-            let says = tr!(
+            let says = say!(
                 language,
                 "is asked to transfer leadership to {to}",
                 "soll die Führung an {to} übergeben"
@@ -119,7 +119,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
             let within = language.number(within);
             (
                 say("the cluster", "der Cluster"),
-                tr!(
+                say!(
                     language,
                     "must recover within {within}",
                     "muss sich binnen {within} erholen"
@@ -147,7 +147,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
                 true => say("is the paper’s", "ist die des Papers"),
                 false => say("is rewritten", "wird umgeschrieben"),
             };
-            (tr!(language, "the rule “{title}”", "die Regel „{title}“"), says)
+            (say!(language, "the rule “{title}”", "die Regel „{title}“"), says)
         }
         Action::StartFromLogs { .. } => (
             say("the cluster", "der Cluster"),
@@ -205,7 +205,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         Action::Configure { node, setting, value } => (name(node), new_setting(language, *setting, *value)),
         Action::SetClock { node, settings } => {
             let percent = percent(language, settings.per_million);
-            let says = tr!(
+            let says = say!(
                 language,
                 "runs at {percent}% speed",
                 "läuft mit {percent} % Geschwindigkeit"
@@ -214,12 +214,12 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
         }
         Action::JumpClock { node, by } => {
             let by = language.number(by);
-            let says = tr!(language, "jumps ahead by {by}", "springt um {by} vor");
+            let says = say!(language, "jumps ahead by {by}", "springt um {by} vor");
             (clock(node), says)
         }
         Action::SetDisk { node, settings } => {
             let flush = language.number(&settings.flush);
-            let says = tr!(
+            let says = say!(
                 language,
                 "takes {flush} for each write",
                 "braucht {flush} je Schreibvorgang"
@@ -244,8 +244,8 @@ fn link_settings(language: Language, settings: &LinkSettings) -> String {
     let [latency, jitter] = [settings.latency, settings.jitter].map(|time| language.number(&time));
     let share = |per_million: u32| percent(language, per_million);
     let mut says = match settings.jitter.0 {
-        0 => tr!(language, "{latency} latency", "{latency} Latenz"),
-        _ => tr!(
+        0 => say!(language, "{latency} latency", "{latency} Latenz"),
+        _ => say!(
             language,
             "{latency} ± {jitter} latency",
             "{latency} ± {jitter} Latenz"
@@ -253,10 +253,10 @@ fn link_settings(language: Language, settings: &LinkSettings) -> String {
     };
     says += &match settings.loss_per_million {
         0 => language.choose(", no loss", ", ohne Verlust").to_owned(),
-        loss => tr!(language, ", {}% loss", ", {} % Verlust", share(loss)),
+        loss => say!(language, ", {}% loss", ", {} % Verlust", share(loss)),
     };
     if settings.duplicate_per_million > 0 {
-        says += &tr!(
+        says += &say!(
             language,
             ", {}% duplicated",
             ", {} % Duplikate",
@@ -338,12 +338,12 @@ const fn setting_name(language: Language, setting: NodeSetting) -> &'static str 
 fn new_setting(language: Language, setting: NodeSetting, value: u64) -> String {
     let name = setting_name(language, setting);
     let value = match setting.kind() {
-        ValueKind::Flag if value == 0 => return tr!(language, "turns {name} off", "schaltet {name} aus"),
-        ValueKind::Flag => return tr!(language, "turns {name} on", "schaltet {name} ein"),
+        ValueKind::Flag if value == 0 => return say!(language, "turns {name} off", "schaltet {name} aus"),
+        ValueKind::Flag => return say!(language, "turns {name} on", "schaltet {name} ein"),
         ValueKind::Duration => language.number(&Micros(value)),
         ValueKind::Number { .. } => language.number(&value),
     };
-    tr!(language, "sets {name} to {value}", "setzt {name} auf {value}")
+    say!(language, "sets {name} to {value}", "setzt {name} auf {value}")
 }
 
 fn describe_timing(language: Language, timing: &Timing) -> String {
@@ -352,13 +352,13 @@ fn describe_timing(language: Language, timing: &Timing) -> String {
     // The core requires the maximum to be greater than the minimum, so a difference of 1 means a fixed
     // timeout.
     if max.0 <= min.0.saturating_add(1) {
-        tr!(
+        say!(
             language,
             "will use an election timeout of {shortest} and heartbeats every {every}",
             "nutzt künftig ein Wahl-Timeout von {shortest} und Heartbeats alle {every}"
         )
     } else {
-        tr!(
+        say!(
             language,
             "will use election timeouts from {shortest} to {longest} and heartbeats every {every}",
             "nutzt künftig Wahl-Timeouts von {shortest} bis {longest} und Heartbeats alle {every}"
@@ -396,7 +396,7 @@ fn describe_partition(language: Language, groups: &[Vec<NodeId>]) -> (String, St
             let groups = groups.join(" | ");
             (
                 word("the network", "das Netz"),
-                tr!(language, "is split: {groups}", "wird getrennt: {groups}"),
+                say!(language, "is split: {groups}", "wird getrennt: {groups}"),
             )
         }
     }
@@ -412,19 +412,19 @@ fn changes(language: Language, change: &Change) -> String {
             .into();
     };
     let phrases = steps.iter().map(|step| match step {
-        Step::AddVoter(node) => tr!(
+        Step::AddVoter(node) => say!(
             language,
             "make {} a voter",
             "{} zum Stimmberechtigten machen",
             node_name(*node)
         ),
-        Step::AddLearner(node) => tr!(
+        Step::AddLearner(node) => say!(
             language,
             "make {} a learner",
             "{} zum Lernenden machen",
             node_name(*node)
         ),
-        Step::Remove(node) => tr!(language, "remove {}", "{} entfernen", node_name(*node)),
+        Step::Remove(node) => say!(language, "remove {}", "{} entfernen", node_name(*node)),
     });
     and(language, &phrases.collect::<Vec<_>>())
 }

@@ -64,7 +64,7 @@ pub fn answer(answer: &Answer, language: Language) -> String {
 pub fn entry_text(text: &EntryText, language: Language) -> String {
     match text {
         EntryText::Configuration(configuration) => members(language, configuration),
-        EntryText::Bytes(bytes) => tr!(language, "{bytes} bytes", "{bytes} Byte"),
+        EntryText::Bytes(bytes) => say!(language, "{bytes} bytes", "{bytes} Byte"),
         // Commands are the same in every language.
         EntryText::Blank | EntryText::Command(_) | EntryText::Register => text.to_string(),
     }
@@ -114,7 +114,7 @@ pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) 
             "beantwortet einen Befehl",
             Importance::Detail,
         )
-        .because(tr!(
+        .because(say!(
             language,
             "it applied entry {}",
             "er hat Eintrag {} angewendet",
@@ -125,7 +125,7 @@ pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) 
             "muss einen Befehl erneut einreichen",
             Importance::Detail,
         )
-        .because(tr!(
+        .because(say!(
             language,
             "an entry of term {by} replaced it",
             "ein Eintrag aus Term {by} hat ihn ersetzt"
@@ -169,14 +169,14 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             };
             let node = node_name(*node);
             let says = if text == REGISTER_COMMAND {
-                tr!(
+                say!(
                     language,
                     "asks {node} for a session",
                     "bittet {node} um eine Sitzung"
                 )
             } else {
                 let command = command(text);
-                tr!(
+                say!(
                     language,
                     "sends {command} to {node}",
                     "sendet {command} an {node}"
@@ -186,7 +186,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 .because(ask_reason(language, *why, text))
         }
         EventKind::Accepted { entry, .. } => node(
-            tr!(
+            say!(
                 language,
                 "accepts the command as entry {}",
                 "nimmt den Befehl als Eintrag {} an",
@@ -194,7 +194,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             ),
             Importance::Main,
         )
-        .because(tr!(
+        .because(say!(
             language,
             "it is the leader of term {}",
             "er ist Leader in Term {}",
@@ -215,7 +215,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
         } => {
             let leader = node_name(*leader);
             node(
-                tr!(
+                say!(
                     language,
                     "refers the client to {leader}",
                     "verweist den Client an {leader}"
@@ -226,7 +226,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             .by("§8")
         }
         EventKind::PassedOn { to, .. } => node(
-            tr!(
+            say!(
                 language,
                 "forwards the command to {}",
                 "leitet den Befehl an {} weiter",
@@ -245,7 +245,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
         ))
         .by("§8"),
         EventKind::Read { upto, .. } => node(
-            tr!(
+            say!(
                 language,
                 "answers a read with its state after entry {upto}",
                 "beantwortet eine Leseanfrage mit seinem Zustand nach Eintrag {upto}"
@@ -254,13 +254,13 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
         ),
         EventKind::Answered {
             entry, answer: heard, ..
-        } => client(tr!(
+        } => client(say!(
             language,
             "gets an answer: {}",
             "bekommt eine Antwort: {}",
             shortened(&answer(heard, language))
         ))
-        .because(tr!(
+        .because(say!(
             language,
             "it is the result of the command in entry {}",
             "das ist das Ergebnis des Befehls in Eintrag {}",
@@ -268,13 +268,13 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
         )),
         EventKind::ReadAnswered {
             upto, answer: heard, ..
-        } => client(tr!(
+        } => client(say!(
             language,
             "reads: {}",
             "liest: {}",
             shortened(&answer(heard, language))
         ))
-        .because(tr!(
+        .because(say!(
             language,
             "the node had applied all entries up to {upto}",
             "der Knoten hatte alle Einträge bis {upto} angewendet"
@@ -294,7 +294,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
 
 /// Reason why a node refuses or forwards a request: another node is the leader.
 fn leader_known(language: Language, leader: Letter) -> String {
-    tr!(
+    say!(
         language,
         "as far as it knows, the leader is {leader}",
         "soweit er weiß, ist {leader} der Leader"
@@ -319,7 +319,7 @@ fn response_without_result(language: Language, what: &EventKind) -> Description 
                 "learns that one of its commands will never be applied",
                 "erfährt, dass einer seiner Befehle nie angewendet wird",
             )
-            .because(tr!(
+            .because(say!(
                 language,
                 "according to a node, an entry of term {by} replaced entry {index} of term {term}",
                 "laut einem Knoten hat ein Eintrag aus Term {by} den Eintrag {index} aus Term {term} ersetzt"
@@ -327,7 +327,7 @@ fn response_without_result(language: Language, what: &EventKind) -> Description 
         }
         EventKind::Registered { client: session } => {
             let mut description = client("gets a session", "bekommt eine Sitzung")
-                .because(tr!(
+                .because(say!(
                     language,
                     "entry {} created it",
                     "Eintrag {} hat sie angelegt",

@@ -10,7 +10,7 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
     let say = |says: String, importance| description(who, says, importance);
     match event {
         Event::Committed { from, upto, .. } if upto < from => say(
-            tr!(
+            say!(
                 language,
                 "lowers its commit index from {from} to {upto}",
                 "senkt seinen Commit-Index von {from} auf {upto}"
@@ -25,7 +25,7 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
             let which = entries(language, from.next().0, upto.0);
             match why {
                 CommitReason::LeaderSaid { leader, verified, .. } => say(
-                    tr!(
+                    say!(
                         language,
                         "marks {which} as committed",
                         "markiert {which} als committet"
@@ -39,12 +39,12 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
                     *upto,
                 )),
                 CommitReason::Majority { .. } => say(
-                    tr!(language, "commits {which}", "committet {which}"),
+                    say!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
                 )
                 .because(leader_commit_reason(language, *from, *upto, *why)),
                 _ => say(
-                    tr!(language, "commits {which}", "committet {which}"),
+                    say!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
                 ),
             }
@@ -52,14 +52,14 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
         Event::CommitHeldBack { entry, term } => {
             let (index, older) = (entry.index, entry.term);
             say(
-                tr!(
+                say!(
                     language,
                     "cannot commit entry {index} yet",
                     "kann Eintrag {index} noch nicht committen"
                 ),
                 Importance::Main,
             )
-            .because(tr!(
+            .because(say!(
                 language,
                 "it counts enough disks, but the entry is from term {older}: an entry of term {term} must be committed first",
                 "er zählt genug Platten, aber der Eintrag ist aus Term {older}: Erst muss ein Eintrag aus Term {term} committet sein"
@@ -72,13 +72,13 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
 /// Reason why a follower accepts its leader's commit index (§5.3).
 fn follower_commit_reason(language: Language, leader: Letter, verified: Index, upto: Index) -> String {
     if verified < upto {
-        return tr!(
+        return say!(
             language,
             "{leader} has reported this, but the logs may differ after entry {verified}: correct Raft would wait",
             "{leader} hat das gemeldet, aber nach Eintrag {verified} können die Logs abweichen: Korrektes Raft würde warten"
         );
     }
-    tr!(
+    say!(
         language,
         "{leader} has reported this, and as far as this node knows, both logs match up to there",
         "{leader} hat das gemeldet, und soweit dieser Knoten weiß, stimmen beide Logs bis dahin überein"
@@ -97,27 +97,27 @@ fn leader_commit_reason(language: Language, from: Index, upto: Index, why: Commi
         return String::new();
     };
     if entry != term {
-        return tr!(
+        return say!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks, but it is from the older term {entry}: correct Raft would wait",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten, aber aus dem alten Term {entry}: Korrektes Raft würde warten"
         );
     }
     if holders * 2 <= voters {
-        return tr!(
+        return say!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks: correct Raft would wait for a majority",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten: Korrektes Raft würde auf eine Mehrheit warten"
         );
     }
     if from.next() < upto {
-        return tr!(
+        return say!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks; this also commits earlier entries",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten; damit sind auch frühere Einträge committet"
         );
     }
-    tr!(
+    say!(
         language,
         "by its count, the entry is on {holders} of {voters} disks",
         "soweit er weiß, ist der Eintrag auf {holders} von {voters} Platten"

@@ -51,56 +51,56 @@ pub fn decision_says(language: Language, decision: &Decision) -> String {
     );
     let (index, n, commit) = (value(Name::Index), value(Name::N), rule_value(decision.result));
     match (decision.rule, decision.result.is_true()) {
-        (RuleName::NewTerm, true) => tr!(
+        (RuleName::NewTerm, true) => say!(
             language,
             "forgets its vote and follows in term {term}",
             "vergisst seine Stimme und folgt in Term {term}"
         ),
-        (RuleName::NewTerm, false) => tr!(language, "stays in term {ours}", "bleibt in Term {ours}"),
-        (RuleName::Vote, true) => tr!(language, "votes for {from}", "stimmt für {from}"),
-        (RuleName::Vote, false) => tr!(language, "does not vote for {from}", "stimmt nicht für {from}"),
-        (RuleName::Win, true) => tr!(
+        (RuleName::NewTerm, false) => say!(language, "stays in term {ours}", "bleibt in Term {ours}"),
+        (RuleName::Vote, true) => say!(language, "votes for {from}", "stimmt für {from}"),
+        (RuleName::Vote, false) => say!(language, "does not vote for {from}", "stimmt nicht für {from}"),
+        (RuleName::Win, true) => say!(
             language,
             "wins with {votes} of {nodes} votes",
             "gewinnt mit {votes} von {nodes} Stimmen"
         ),
-        (RuleName::Win, false) => tr!(
+        (RuleName::Win, false) => say!(
             language,
             "has not won with {votes} of {nodes} votes",
             "hat mit {votes} von {nodes} Stimmen nicht gewonnen"
         ),
-        (RuleName::Accept, true) => tr!(
+        (RuleName::Accept, true) => say!(
             language,
             "accepts an append from {from}",
             "nimmt eine Append-Nachricht von {from} an"
         ),
-        (RuleName::Accept, false) => tr!(
+        (RuleName::Accept, false) => say!(
             language,
             "refuses an append from {from}",
             "lehnt eine Append-Nachricht von {from} ab"
         ),
-        (RuleName::Delete, true) => tr!(
+        (RuleName::Delete, true) => say!(
             language,
             "deletes its log from entry {index} on",
             "löscht sein Log ab Eintrag {index}"
         ),
-        (RuleName::Delete, false) => tr!(
+        (RuleName::Delete, false) => say!(
             language,
             "keeps its entry {index}",
             "behält seinen Eintrag {index}"
         ),
-        (RuleName::Commit, true) => tr!(language, "commits up to entry {n}", "committet bis Eintrag {n}"),
-        (RuleName::Commit, false) => tr!(
+        (RuleName::Commit, true) => say!(language, "commits up to entry {n}", "committet bis Eintrag {n}"),
+        (RuleName::Commit, false) => say!(
             language,
             "does not commit entry {n}",
             "committet Eintrag {n} nicht"
         ),
-        _ if decision.result == decision.inputs.get(Name::CommitIndex) => tr!(
+        _ if decision.result == decision.inputs.get(Name::CommitIndex) => say!(
             language,
             "keeps its commit index at {commit}",
             "lässt seinen Commit-Index bei {commit}"
         ),
-        _ => tr!(
+        _ => say!(
             language,
             "raises its commit index to {commit}",
             "erhöht seinen Commit-Index auf {commit}"
@@ -149,12 +149,12 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
     let clause = disputed_clause(decision);
     let failed = clause.filter(|_| !decision.by_paper.is_true());
     let why = match (decision.rule, failed) {
-        (RuleName::Vote | RuleName::Accept, None) if clause == Some(0) => tr!(
+        (RuleName::Vote | RuleName::Accept, None) if clause == Some(0) => say!(
             language,
             "{from}’s term {term} is not older than term {ours}",
             "Term {term} von {from} ist nicht älter als Term {ours}"
         ),
-        (RuleName::Vote, None) if clause == Some(1) => tr!(
+        (RuleName::Vote, None) if clause == Some(1) => say!(
             language,
             "it has voted for no other node in term {ours}",
             "er hat in Term {ours} für keinen anderen Knoten gestimmt"
@@ -166,46 +166,46 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
         }
         (RuleName::Follow, _) => {
             let commit = rule_value(decision.by_paper);
-            return tr!(
+            return say!(
                 language,
                 "the paper’s rule gives {commit}",
                 "die Regel des Papers ergibt {commit}"
             );
         }
-        (RuleName::NewTerm, None) => tr!(
+        (RuleName::NewTerm, None) => say!(
             language,
             "the message has the later term {term}",
             "die Nachricht hat den späteren Term {term}"
         ),
-        (RuleName::NewTerm, _) => tr!(
+        (RuleName::NewTerm, _) => say!(
             language,
             "term {term} is not later than its own",
             "Term {term} ist nicht später als sein eigener"
         ),
-        (RuleName::Vote | RuleName::Accept, Some(0)) => tr!(
+        (RuleName::Vote | RuleName::Accept, Some(0)) => say!(
             language,
             "{from}’s term {term} is older than term {ours}",
             "Term {term} von {from} ist älter als Term {ours}"
         ),
         (RuleName::Vote, Some(1)) => {
             let vote = rule_value(decision.inputs.get(Name::VotedFor));
-            tr!(
+            say!(
                 language,
                 "its vote in term {ours} went to {vote}",
                 "seine Stimme in Term {ours} ging an {vote}"
             )
         }
-        (RuleName::Vote, Some(_)) if number(Name::LastLogTerm) < number(Name::MyLastLogTerm) => tr!(
+        (RuleName::Vote, Some(_)) if number(Name::LastLogTerm) < number(Name::MyLastLogTerm) => say!(
             language,
             "{from}’s log ends in an older term",
             "das Log von {from} endet in einem älteren Term"
         ),
-        (RuleName::Vote, Some(_)) => tr!(
+        (RuleName::Vote, Some(_)) => say!(
             language,
             "{from}’s log is shorter",
             "das Log von {from} ist kürzer"
         ),
-        (RuleName::Vote, None) => tr!(
+        (RuleName::Vote, None) => say!(
             language,
             "{from}’s log is at least as up to date",
             "das Log von {from} ist mindestens so aktuell"
@@ -218,18 +218,18 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
         ),
         (RuleName::Accept, _) => {
             let index = number(Name::PrevLogIndex);
-            tr!(
+            say!(
                 language,
                 "it lacks {from}’s entry {index}",
                 "ihm fehlt Eintrag {index} von {from}"
             )
         }
-        (RuleName::Delete, None) => tr!(
+        (RuleName::Delete, None) => say!(
             language,
             "{from} has another entry there",
             "{from} hat dort einen anderen Eintrag"
         ),
-        (RuleName::Delete, _) => tr!(
+        (RuleName::Delete, _) => say!(
             language,
             "{from} has the same entry there",
             "{from} hat dort denselben Eintrag"
@@ -259,7 +259,7 @@ pub fn paper_says(language: Language, decision: &Decision) -> String {
         (_, true) => language.choose("commit it", "ihn committen"),
         (_, false) => language.choose("wait", "warten"),
     };
-    tr!(
+    say!(
         language,
         "the paper’s rule would {does}: {why}",
         "die Regel des Papers würde {does}: {why}"
@@ -274,7 +274,7 @@ pub fn quote_clause(language: Language, clause: &Clause<'_>, decision: &Decision
     });
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let value = rule_value(clause.evaluate(&decision.inputs));
-    tr!(language, "{text} is {value}", "{text} ist {value}")
+    say!(language, "{text} is {value}", "{text} ist {value}")
 }
 
 /// Quotes the clause of an edited rule that decides, unless it is a constant or the edit has only dropped one.
@@ -296,7 +296,7 @@ pub fn own_clause(language: Language, decision: &Decision) -> Option<String> {
 fn reason(language: Language, decision: &Decision) -> String {
     let paper = paper_says(language, decision);
     match own_clause(language, decision) {
-        Some(quote) => tr!(
+        Some(quote) => say!(
             language,
             "in your rule, {quote}; {paper}",
             "in deiner Regel gilt: {quote}; {paper}"
@@ -307,7 +307,7 @@ fn reason(language: Language, decision: &Decision) -> String {
 
 pub(super) fn decided(language: Language, who: &str, decision: &Decision) -> Description {
     let says = decision_says(language, decision);
-    let says = tr!(language, "{says}, by your rule", "{says}, nach deiner Regel");
+    let says = say!(language, "{says}, by your rule", "{says}, nach deiner Regel");
     description(who, says, Importance::Main).because(reason(language, decision))
 }
 
@@ -365,15 +365,15 @@ pub fn harm_says(language: Language, harm: &Harm) -> String {
     match harm {
         Harm::LostWrite { command, leader, .. } => {
             let (write, leader) = (format!("“{command}”"), node_name(*leader));
-            tr!(language, "The client was told that {write} is done, but leader {leader} has committed a log without it", "Dem Client wurde {write} bestätigt, aber Leader {leader} hat ein Log ohne diesen Eintrag committet")
+            say!(language, "The client was told that {write} is done, but leader {leader} has committed a log without it", "Dem Client wurde {write} bestätigt, aber Leader {leader} hat ein Log ohne diesen Eintrag committet")
         }
         Harm::TwoLeaders { term, nodes } => {
             let [first, second] = nodes.map(node_name);
-            tr!(language, "{first} and {second} have both won term {term}", "{first} und {second} haben beide Term {term} gewonnen")
+            say!(language, "{first} and {second} have both won term {term}", "{first} und {second} haben beide Term {term} gewonnen")
         }
         Harm::DifferentEntries { index, applied } => {
             let [(a, first), (b, second)] = applied.each_ref().map(|(node, text)| (node_name(*node), applied_text(language, text)));
-            tr!(language, "As entry {index}, {a} has applied {first}, and {b} has applied {second}", "Als Eintrag {index} hat {a} {first} angewendet, {b} aber {second}")
+            say!(language, "As entry {index}, {a} has applied {first}, and {b} has applied {second}", "Als Eintrag {index} hat {a} {first} angewendet, {b} aber {second}")
         }
         Harm::Stuck { .. } => language.choose(
             "A majority is connected, but commits nothing, even if you wait for 200 election timeouts. The paper’s rules would commit",

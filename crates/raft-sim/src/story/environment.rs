@@ -34,7 +34,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             snapshot(language, who, what)
         }
         EventKind::TimerFired => description(
-            tr!(language, "{who}'s timer", "der Timer von {who}"),
+            say!(language, "{who}'s timer", "der Timer von {who}"),
             language.choose("runs out", "läuft ab"),
             Importance::Noise,
         ),
@@ -43,14 +43,14 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 0 => language
                     .choose("the log on disk is empty", "das Log auf der Platte ist leer")
                     .to_owned(),
-                upto => tr!(
+                upto => say!(
                     language,
                     "the log on disk ends with entry {upto}",
                     "das Log auf der Platte endet mit Eintrag {upto}"
                 ),
             };
             description(
-                tr!(language, "{who}'s disk", "die Platte von {who}"),
+                say!(language, "{who}'s disk", "die Platte von {who}"),
                 language.choose("confirms a write", "bestätigt einen Schreibvorgang"),
                 Importance::Noise,
             )
@@ -60,7 +60,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             let which = entries(language, first.0, upto.0);
             description(
                 who,
-                tr!(language, "applies {which}", "wendet {which} an"),
+                say!(language, "applies {which}", "wendet {which} an"),
                 Importance::Detail,
             )
         }
@@ -68,13 +68,13 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
         EventKind::Started { term, last, .. } => {
             let log = match last.index.0 {
                 0 => language.choose("an empty log", "ein leeres Log").to_owned(),
-                upto => tr!(
+                upto => say!(
                     language,
                     "the log up to entry {upto}",
                     "das Log bis Eintrag {upto}"
                 ),
             };
-            say("restarts", "startet neu", Importance::Main).because(tr!(
+            say("restarts", "startet neu", Importance::Main).because(say!(
                 language,
                 "its disk stores term {term} and {log}",
                 "auf seiner Platte sind Term {term} und {log}"
@@ -94,7 +94,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                         "1 Schreibvorgang hat seine Platte nicht erreicht und ist verloren",
                     )
                     .to_owned(),
-                lost => tr!(
+                lost => say!(
                     language,
                     "{lost} writes did not reach its disk and are lost",
                     "{lost} Schreibvorgänge haben seine Platte nicht erreicht und sind verloren"
@@ -114,7 +114,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 1 => language
                     .choose("1 event was waiting for it", "1 Ereignis hat auf ihn gewartet")
                     .to_owned(),
-                waiting => tr!(
+                waiting => say!(
                     language,
                     "{waiting} events were waiting for it",
                     "{waiting} Ereignisse haben auf ihn gewartet"
@@ -153,7 +153,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             say("receives a command", "erhält einen Befehl", Importance::Detail)
         }
         EventKind::Unobserved => description(
-            tr!(language, "the recording of {who}", "die Aufzeichnung von {who}"),
+            say!(language, "the recording of {who}", "die Aufzeichnung von {who}"),
             language.choose("has a gap", "hat eine Lücke"),
             Importance::Detail,
         )
@@ -165,7 +165,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             let peer = node_name(*peer);
             description(
                 who,
-                tr!(
+                say!(
                     language,
                     "loses its connection to {peer}",
                     "verliert die Verbindung zu {peer}"
@@ -190,7 +190,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             );
             description(
                 who,
-                tr!(
+                say!(
                     language,
                     "reads {which} from its disk",
                     "liest {which} von seiner Platte"
@@ -222,7 +222,7 @@ fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Descripti
     let say = |english, german| description(who, language.choose(english, german), Importance::Main);
     match outcome {
         Outcome::Applied(entry) => {
-            say("has changed the members", "hat die Mitglieder geändert").because(tr!(
+            say("has changed the members", "hat die Mitglieder geändert").because(say!(
                 language,
                 "it applied entry {}",
                 "er hat Eintrag {} angewendet",
@@ -233,7 +233,7 @@ fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Descripti
             "could not change the members",
             "konnte die Mitglieder nicht ändern",
         )
-        .because(tr!(
+        .because(say!(
             language,
             "an entry of term {by} replaced the change",
             "ein Eintrag aus Term {by} hat die Änderung ersetzt"
@@ -250,7 +250,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
     let say = |says, importance| description(who, says, importance);
     match what {
         EventKind::SnapshotSaved { upto } => say(
-            tr!(
+            say!(
                 language,
                 "has a snapshot up to entry {upto} on its disk",
                 "hat einen Snapshot bis Eintrag {upto} auf seiner Platte"
@@ -259,7 +259,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
         )
         .by("§7"),
         EventKind::Installed { upto } => say(
-            tr!(
+            say!(
                 language,
                 "replaces its state with the leader's snapshot up to entry {upto}",
                 "ersetzt seinen Zustand durch den Snapshot des Leaders bis Eintrag {upto}"
@@ -268,7 +268,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
         )
         .by("§7"),
         EventKind::SnapshotGivenUp { to } => say(
-            tr!(
+            say!(
                 language,
                 "gives up sending its snapshot to {}",
                 "bricht das Senden seines Snapshots an {} ab",

@@ -39,7 +39,7 @@ fn message_name(language: Language, packet: &Packet) -> String {
     let entries = packet.entries;
     let (english, german) = match packet.kind {
         PacketKind::Raft(MessageKind::AppendEntries) if entries > 1 => {
-            return tr!(
+            return say!(
                 language,
                 "{entries} entries",
                 "eine Append-Nachricht mit {entries} Einträgen"
@@ -70,7 +70,7 @@ fn end(language: Language, end: Endpoint) -> String {
 fn from(language: Language, end: Endpoint) -> String {
     match (language, end) {
         (Language::German, Endpoint::Client) => "vom Client".into(),
-        _ => tr!(language, "from {end}", "von {end}"),
+        _ => say!(language, "from {end}", "von {end}"),
     }
 }
 
@@ -86,7 +86,7 @@ fn to(language: Language, end: Endpoint) -> String {
 #[must_use]
 pub fn route(language: Language, name: MessageId) -> String {
     let (from, to) = (from(language, name.from), to(language, name.to));
-    tr!(language, "{from} to {to}", "{from} an {to}")
+    say!(language, "{from} to {to}", "{from} an {to}")
 }
 
 /// Returns the full name of a message: "message 7 from A to C".
@@ -119,7 +119,7 @@ pub(super) fn sent(language: Language, packet: &Packet) -> Description {
     let (what, to) = (message_name(language, packet), to(language, packet.name.to));
     description(
         end(language, packet.name.from),
-        tr!(language, "sends {what} to {to}", "sendet {what} an {to}"),
+        say!(language, "sends {what} to {to}", "sendet {what} an {to}"),
         packet_importance(packet),
     )
 }
@@ -128,7 +128,7 @@ pub(super) fn delivered(language: Language, packet: &Packet) -> Description {
     let (what, from) = (message_name(language, packet), from(language, packet.name.from));
     description(
         end(language, packet.name.to),
-        tr!(language, "receives {what} {from}", "erhält {what} {from}"),
+        say!(language, "receives {what} {from}", "erhält {what} {from}"),
         Importance::Noise,
     )
 }
@@ -149,7 +149,7 @@ pub(super) fn delivered_again(language: Language, packet: &Packet) -> Descriptio
     let (what, from) = (message_name(language, packet), from(language, packet.name.from));
     description(
         end(language, packet.name.to),
-        tr!(
+        say!(
             language,
             "receives a duplicate: {what} {from}",
             "erhält ein Duplikat: {what} {from}"
@@ -160,7 +160,7 @@ pub(super) fn delivered_again(language: Language, packet: &Packet) -> Descriptio
 
 pub(super) fn waits(language: Language, who: &str, packet: &Packet) -> Description {
     let (what, from) = (message_name(language, packet), from(language, packet.name.from));
-    let says = tr!(
+    let says = say!(
         language,
         "is paused, so {what} {from} must wait",
         "ist angehalten, also wartet {what} {from}"
@@ -172,7 +172,7 @@ pub(super) fn duplicated(language: Language, packet: &Packet) -> Description {
     let (what, route) = (message_name(language, packet), route(language, packet.name));
     description(
         language.choose("the network", "das Netz"),
-        tr!(language, "duplicates {what} {route}", "dupliziert {what} {route}"),
+        say!(language, "duplicates {what} {route}", "dupliziert {what} {route}"),
         Importance::Detail,
     )
 }
@@ -187,12 +187,12 @@ pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Desc
                 "diese Verbindung verliert manche Nachrichten",
             )
             .into(),
-        LossReason::Cut => tr!(
+        LossReason::Cut => say!(
             language,
             "the link {from} to {to} is cut",
             "die Verbindung ist in dieser Richtung getrennt"
         ),
-        LossReason::Stopped => tr!(
+        LossReason::Stopped => say!(
             language,
             "{} is stopped",
             "{} ist gestoppt",
@@ -201,19 +201,19 @@ pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Desc
         LossReason::Dropped => language
             .choose("the message was dropped", "die Nachricht wurde verworfen")
             .into(),
-        LossReason::Overflow => tr!(
+        LossReason::Overflow => say!(
             language,
             "too many messages are waiting for {}",
             "{} hat zu viele wartende Nachrichten",
             end(language, receiver)
         ),
-        LossReason::NotReceived => tr!(
+        LossReason::NotReceived => say!(
             language,
             "the message did not reach {} in time",
             "{} hat sie nicht rechtzeitig erhalten",
             end(language, receiver)
         ),
-        LossReason::NotRecorded => tr!(
+        LossReason::NotRecorded => say!(
             language,
             "the recording of {} does not cover this time",
             "die Aufzeichnung von {} umfasst diese Zeit nicht",
@@ -228,7 +228,7 @@ pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Desc
     };
     let what = message_name(language, packet);
     description(
-        tr!(language, "{what} {from} to {to}", "{what} {from} an {to}"),
+        say!(language, "{what} {from} to {to}", "{what} {from} an {to}"),
         match (is_known, many) {
             (false, _) => language.choose("may have arrived", "kam vielleicht an"),
             (true, true) => language.choose("are lost", "geht verloren"),

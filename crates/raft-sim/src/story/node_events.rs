@@ -29,7 +29,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
         Event::FollowsLeader { leader, term } => {
             let name = node_name(*leader);
             if is_itself(*leader) {
-                let says = tr!(
+                let says = say!(
                     language,
                     "is the leader of term {term}",
                     "ist der Leader in Term {term}"
@@ -37,7 +37,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
                 return say(says, Importance::Detail);
             }
             say(
-                tr!(
+                say!(
                     language,
                     "follows {name} in term {term}",
                     "folgt {name} in Term {term}"
@@ -47,7 +47,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
             .because(heard_as_leader(language, *leader))
         }
         Event::TermRaised { from, to, by } if from == to && is_itself(*by) => say(
-            tr!(language, "stays in term {to}", "bleibt in Term {to}"),
+            say!(language, "stays in term {to}", "bleibt in Term {to}"),
             Importance::Detail,
         )
         .because(word(
@@ -62,7 +62,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
                 )
                 .into()
             } else {
-                tr!(
+                say!(
                     language,
                     "a message from {} has that term",
                     "eine Nachricht von {} hat diesen Term",
@@ -70,7 +70,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
                 )
             };
             say(
-                tr!(language, "enters term {to}", "wechselt in Term {to}"),
+                say!(language, "enters term {to}", "wechselt in Term {to}"),
                 Importance::Detail,
             )
             .because(why)
@@ -93,7 +93,7 @@ fn describe_event(language: Language, who: &str, event: &Event) -> Description {
         Event::Withheld { kind, to, .. } => {
             let (what, to) = (called(language, *kind), node_name(*to));
             say(
-                tr!(
+                say!(
                     language,
                     "holds back {what} to {to}",
                     "hält {what} an {to} noch zurück"
@@ -131,20 +131,20 @@ fn describe_conflict(language: Language, who: &str, event: &Event) -> Descriptio
             let which = entries(language, first.index.0, last.index.0);
             let (index, term, leader) = (first.index, first.term, node_name(*leader));
             let why = if term == *theirs {
-                tr!(
+                say!(
                     language,
                     "the append from {leader} ends before entry {index}: correct Raft would keep the rest",
                     "die Append-Nachricht von {leader} endet vor Eintrag {index}: Korrektes Raft würde den Rest behalten"
                 )
             } else {
-                tr!(
+                say!(
                     language,
                     "entry {index} has term {theirs} on {leader}, but term {term} here",
                     "Eintrag {index} hat bei {leader} Term {theirs}, hier aber Term {term}"
                 )
             };
             say(
-                tr!(language, "removes {which}", "entfernt {which}"),
+                say!(language, "removes {which}", "entfernt {which}"),
                 Importance::Main,
             )
             .because(why)
@@ -157,19 +157,19 @@ fn describe_conflict(language: Language, who: &str, event: &Event) -> Descriptio
         } => {
             let (index, theirs, name) = (previous.index, previous.term, node_name(*leader));
             let why = match found {
-                Some(term) => tr!(
+                Some(term) => say!(
                     language,
                     "the append follows entry {index} of term {theirs}, but entry {index} here has term {term}",
                     "die Nachricht schließt an Eintrag {index} aus Term {theirs} an, der hier aber Term {term} hat"
                 ),
-                None => tr!(
+                None => say!(
                     language,
                     "the append follows entry {index}, which is missing here",
                     "die Nachricht schließt an Eintrag {index} an, und der fehlt hier"
                 ),
             };
             say(
-                tr!(
+                say!(
                     language,
                     "refuses an append from {name}",
                     "lehnt eine Append-Nachricht von {name} ab"
@@ -189,14 +189,14 @@ fn ignored(language: Language, who: &str, event: &Event) -> Description {
         Event::Discarded { kind, to, term } => {
             let (what, to) = (called(language, *kind), node_name(*to));
             say(
-                tr!(
+                say!(
                     language,
                     "cancels {what} to {to}",
                     "sendet {what} an {to} nicht mehr"
                 ),
                 Importance::Detail,
             )
-            .because(tr!(language, "term {term} is over", "Term {term} ist vorbei"))
+            .because(say!(language, "term {term} is over", "Term {term} ist vorbei"))
         }
         Event::MessageDropped { kind, from, why } => {
             let importance = match why {
@@ -205,7 +205,7 @@ fn ignored(language: Language, who: &str, event: &Event) -> Description {
             };
             let (what, sender) = (called(language, *kind), node_name(*from));
             say(
-                tr!(
+                say!(
                     language,
                     "ignores {what} from {sender}",
                     "ignoriert {what} von {sender}"
@@ -224,7 +224,7 @@ fn describe_other(language: Language, who: &str, event: &Event) -> Description {
     let word = |english, german| language.choose(english, german);
     match event {
         Event::TransferBegun { to, .. } => say(
-            tr!(
+            say!(
                 language,
                 "starts to transfer leadership to {}",
                 "beginnt, die Führung an {} zu übergeben",
@@ -234,7 +234,7 @@ fn describe_other(language: Language, who: &str, event: &Event) -> Description {
         )
         .because(word("it was asked to", "er wurde dazu aufgefordert")),
         Event::TransferGivenUp { to } => say(
-            tr!(
+            say!(
                 language,
                 "gives up the leadership transfer to {}",
                 "bricht die Übergabe der Führung an {} ab",
@@ -247,7 +247,7 @@ fn describe_other(language: Language, who: &str, event: &Event) -> Description {
             "er hat nicht rechtzeitig von einem neuen Leader gehört",
         )),
         Event::ForgotLeader { leader } => say(
-            tr!(
+            say!(
                 language,
                 "forgets that {} is the leader",
                 "vergisst, dass {} der Leader ist",
@@ -303,9 +303,9 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
         } => {
             let name = node_name(*candidate);
             let says = if *pre {
-                tr!(language, "would vote for {name}", "würde für {name} stimmen")
+                say!(language, "would vote for {name}", "würde für {name} stimmen")
             } else {
-                tr!(
+                say!(
                     language,
                     "votes for {name} in term {term}",
                     "stimmt in Term {term} für {name}"
@@ -324,13 +324,13 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
         } => {
             let name = node_name(*candidate);
             let says = if *pre {
-                tr!(
+                say!(
                     language,
                     "would not vote for {name}",
                     "würde nicht für {name} stimmen"
                 )
             } else {
-                tr!(
+                say!(
                     language,
                     "refuses {name}'s vote request",
                     "lehnt die Stimmanfrage von {name} ab"
@@ -352,10 +352,10 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
                 _ if from == who => language
                     .choose("counts its own vote", "zählt seine eigene Stimme")
                     .into(),
-                true => tr!(language, "counts a yes from {from}", "zählt ein Ja von {from}"),
-                false => tr!(language, "counts a no from {from}", "zählt ein Nein von {from}"),
+                true => say!(language, "counts a yes from {from}", "zählt ein Ja von {from}"),
+                false => say!(language, "counts a no from {from}", "zählt ein Nein von {from}"),
             };
-            description(who, says, Importance::Detail).because(tr!(
+            description(who, says, Importance::Detail).because(say!(
                 language,
                 "{yes} yes and {no} no so far; a majority takes at least {needed}",
                 "bisher {yes} Ja und {no} Nein; eine Mehrheit sind mindestens {needed}"
@@ -372,7 +372,7 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
     let which = entries(language, first.index.0, index.0);
     match source {
         AppendSource::TermStart => say(
-            tr!(
+            say!(
                 language,
                 "starts its term with the empty entry {index}",
                 "beginnt seinen Term mit dem leeren Eintrag {index}"
@@ -384,14 +384,14 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
             "mit einem Eintrag seines eigenen Terms committet er auch alle früheren",
         )),
         AppendSource::Proposal => say(
-            tr!(
+            say!(
                 language,
                 "adds entry {index} to its log",
                 "hängt Eintrag {index} an sein Log an"
             ),
             Importance::Detail,
         )
-        .because(tr!(
+        .because(say!(
             language,
             "it is the leader of term {term}",
             "er ist Leader in Term {term}"
@@ -399,20 +399,20 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
         AppendSource::Leader(leader) => {
             let leader = node_name(leader);
             let why = if first == last {
-                tr!(
+                say!(
                     language,
                     "leader {leader} sent it",
                     "Leader {leader} hat ihn gesendet"
                 )
             } else {
-                tr!(
+                say!(
                     language,
                     "leader {leader} sent them",
                     "Leader {leader} hat sie gesendet"
                 )
             };
             say(
-                tr!(
+                say!(
                     language,
                     "stores {which} in its log",
                     "speichert {which} in seinem Log"
@@ -422,7 +422,7 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
             .because(why)
         }
         _ => say(
-            tr!(
+            say!(
                 language,
                 "adds {which} to its log",
                 "hängt {which} an sein Log an"
@@ -438,29 +438,29 @@ fn peer(language: Language, who: &str, event: &Event) -> Description {
     match event {
         Event::Matched { peer, matched } => {
             let name = node_name(*peer);
-            say(tr!(
+            say(say!(
                 language,
                 "counts entries up to {matched} as stored on {name}",
                 "zählt alle Einträge bis {matched} bei {name} als gespeichert"
             ))
-            .because(tr!(
+            .because(say!(
                 language,
                 "this follows from {name}'s reply",
                 "das folgt aus der Antwort von {name}"
             ))
         }
-        Event::SteppedBack { peer, from, to } => say(tr!(
+        Event::SteppedBack { peer, from, to } => say(say!(
             language,
             "tries again from entry {to} instead of entry {from}",
             "versucht es noch einmal ab Eintrag {to} statt ab Eintrag {from}"
         ))
-        .because(tr!(
+        .because(say!(
             language,
             "{} refused its append",
             "{} hat seine Append-Nachricht abgelehnt",
             node_name(*peer)
         )),
-        Event::Probing { peer, next } => say(tr!(
+        Event::Probing { peer, next } => say(say!(
             language,
             "sends {} one append at a time, from entry {next} on",
             "sendet {} Append-Nachrichten einzeln, ab Eintrag {next}",
@@ -470,7 +470,7 @@ fn peer(language: Language, who: &str, event: &Event) -> Description {
             "it must first find the last entry that both logs share",
             "er muss erst den letzten Eintrag finden, den beide Logs gemeinsam haben",
         )),
-        Event::Streaming { peer, next } => say(tr!(
+        Event::Streaming { peer, next } => say(say!(
             language,
             "sends entries to {} without waiting for replies, from entry {next} on",
             "sendet Einträge an {}, ohne auf Antworten zu warten, ab Eintrag {next}",
@@ -490,7 +490,7 @@ fn describe_membership(language: Language, who: &str, event: &Event) -> Descript
     match event {
         Event::MembershipAppended { index, configuration } => {
             let members = members(language, configuration);
-            say(tr!(
+            say(say!(
                 language,
                 "stores entry {index}: {members}",
                 "speichert Eintrag {index}: {members}"
@@ -498,12 +498,12 @@ fn describe_membership(language: Language, who: &str, event: &Event) -> Descript
         }
         Event::MembershipCommitted { index, configuration } => {
             let members = members(language, configuration);
-            say(tr!(
+            say(say!(
                 language,
                 "commits entry {index}: {members}",
                 "committet Eintrag {index}: {members}"
             ))
-            .because(tr!(
+            .because(say!(
                 language,
                 "its commit index has reached entry {index}, which lists the members",
                 "sein Commit-Index hat Eintrag {index} erreicht, der die Mitglieder nennt"
@@ -513,12 +513,12 @@ fn describe_membership(language: Language, who: &str, event: &Event) -> Descript
             from, configuration, ..
         } => {
             let members = members(language, configuration);
-            say(tr!(
+            say(say!(
                 language,
                 "returns to {members}",
                 "verwendet wieder {members}"
             ))
-            .because(tr!(
+            .because(say!(
                 language,
                 "entry {from}, which changed the members, was removed from its log",
                 "Eintrag {from}, der die Mitglieder geändert hat, wurde aus seinem Log entfernt"
@@ -532,7 +532,7 @@ fn describe_membership(language: Language, who: &str, event: &Event) -> Descript
 fn snapshot(language: Language, who: &str, event: &Event) -> Description {
     let say = |says: String| description(who, says, Importance::Main);
     match event {
-        Event::SnapshotTaken { last } => say(tr!(
+        Event::SnapshotTaken { last } => say(say!(
             language,
             "takes a snapshot up to entry {}",
             "legt einen Snapshot bis Eintrag {} an",
@@ -542,7 +542,7 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Description {
             "a snapshot keeps the result of applied entries, so the log can be shortened",
             "ein Snapshot bewahrt das Ergebnis angewendeter Einträge, sodass das Log kürzer werden kann",
         )),
-        Event::Compacted { base } => say(tr!(
+        Event::Compacted { base } => say(say!(
             language,
             "compacts its log up to entry {}",
             "kürzt sein Log bis Eintrag {}",
@@ -554,12 +554,12 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Description {
         )),
         Event::SnapshotSent { peer, upto } => {
             let name = node_name(*peer);
-            say(tr!(
+            say(say!(
                 language,
                 "sends {name} a snapshot up to entry {upto}",
                 "sendet {name} einen Snapshot bis Eintrag {upto}"
             ))
-            .because(tr!(
+            .because(say!(
                 language,
                 "its log no longer has the entries that {name} needs",
                 "sein Log hat die Einträge nicht mehr, die {name} braucht"
@@ -567,12 +567,12 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Description {
         }
         Event::SnapshotReceived { leader, last } => {
             let (name, upto) = (node_name(*leader), last.index);
-            say(tr!(
+            say(say!(
                 language,
                 "replaces its log with {name}'s snapshot up to entry {upto}",
                 "ersetzt sein Log durch den Snapshot von {name} bis Eintrag {upto}"
             ))
-            .because(tr!(
+            .because(say!(
                 language,
                 "{name} sent the snapshot instead of entries",
                 "{name} hat den Snapshot statt der Einträge gesendet"

@@ -25,38 +25,38 @@ pub(super) fn log_comparison(
     let (their_end, our_end) = (entry(language, theirs), entry(language, ours));
     let is_correct = (theirs >= ours) == granted;
     let log = match (is_correct, theirs < ours) {
-        (true, true) => tr!(
+        (true, true) => say!(
             language,
             "{name}'s log is behind: it",
             "das Log von {name} ist im Rückstand: Es"
         ),
-        (true, false) => tr!(
+        (true, false) => say!(
             language,
             "{name}'s log is ahead: it",
             "das Log von {name} ist weiter: Es"
         ),
-        (false, _) => tr!(language, "{name}'s log", "das Log von {name}"),
+        (false, _) => say!(language, "{name}'s log", "das Log von {name}"),
     };
     let ends = match (theirs == LogId::ZERO, ours == LogId::ZERO) {
         (true, true) => language
             .choose("both logs are empty", "beide Logs sind leer")
             .into(),
-        _ if theirs == ours => tr!(
+        _ if theirs == ours => say!(
             language,
             "both logs end with {our_end}",
             "beide Logs enden mit {our_end}"
         ),
-        (false, true) => tr!(
+        (false, true) => say!(
             language,
             "{log} ends with {their_end}, {voter}'s is empty",
             "{log} endet mit {their_end}, das von {voter} ist leer"
         ),
-        (true, false) => tr!(
+        (true, false) => say!(
             language,
             "{log} is empty, {voter}'s ends with {our_end}",
             "{log} ist leer, das von {voter} endet mit {our_end}"
         ),
-        (false, false) => tr!(
+        (false, false) => say!(
             language,
             "{log} ends with {their_end}, {voter}'s with {our_end}",
             "{log} endet mit {their_end}, das von {voter} mit {our_end}"
@@ -82,12 +82,12 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
     let mut text = if configuration.is_joint() {
         let old = names(configuration.outgoing());
         let new = match is_one {
-            true => tr!(
+            true => say!(
                 language,
                 "the new voter {voters}",
                 "das neue stimmberechtigte Mitglied {voters}"
             ),
-            false => tr!(
+            false => say!(
                 language,
                 "the new voters {voters}",
                 "die neuen Stimmberechtigten {voters}"
@@ -98,12 +98,12 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
             _ => ",",
         };
         match configuration.outgoing() {
-            [_] => tr!(
+            [_] => say!(
                 language,
                 "{new}{then} the old voter {old}",
                 "{new}{then} das alte stimmberechtigte Mitglied {old}"
             ),
-            _ => tr!(
+            _ => say!(
                 language,
                 "{new}{then} the old voters {old}",
                 "{new}{then} die alten Stimmberechtigten {old}"
@@ -111,14 +111,14 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
         }
     } else {
         match (configuration.learners().is_empty(), is_one) {
-            (true, true) => tr!(language, "the member {voters}", "das Mitglied {voters}"),
-            (true, false) => tr!(language, "the members {voters}", "die Mitglieder {voters}"),
-            (false, true) => tr!(
+            (true, true) => say!(language, "the member {voters}", "das Mitglied {voters}"),
+            (true, false) => say!(language, "the members {voters}", "die Mitglieder {voters}"),
+            (false, true) => say!(
                 language,
                 "the voter {voters}",
                 "das stimmberechtigte Mitglied {voters}"
             ),
-            (false, false) => tr!(language, "the voters {voters}", "die Stimmberechtigten {voters}"),
+            (false, false) => say!(language, "the voters {voters}", "die Stimmberechtigten {voters}"),
         }
     };
     if !configuration.learners().is_empty() {
@@ -138,7 +138,7 @@ pub(super) fn timer(language: Language, why: TimerReason) -> String {
             return heard_as_leader(language, leader);
         }
         TimerReason::GaveVote { candidate } => {
-            return tr!(
+            return say!(
                 language,
                 "it voted for {}",
                 "er hat für {} gestimmt",
@@ -174,17 +174,17 @@ pub(super) fn role(
         _ => Importance::Main,
     };
     let says = match (from, to) {
-        (_, Role::Leader) => tr!(
+        (_, Role::Leader) => say!(
             language,
             "becomes leader of term {term}",
             "wird Leader in Term {term}"
         ),
-        (_, Role::Candidate) => tr!(
+        (_, Role::Candidate) => say!(
             language,
             "starts an election for term {term}",
             "startet eine Wahl für Term {term}"
         ),
-        (_, Role::PreCandidate) => tr!(
+        (_, Role::PreCandidate) => say!(
             language,
             "starts a pre-vote for term {}",
             "startet eine Vorabstimmung für Term {}",
@@ -208,13 +208,13 @@ pub(super) fn role(
 /// joint configuration, a majority may need more votes than that (§6).
 fn vote_count(language: Language, yes: u32, what: &str, needed: u32) -> String {
     if yes < needed {
-        return tr!(
+        return say!(
             language,
             "it counted {yes} {what}, but needs at least {needed}: correct Raft would wait",
             "er hat {yes} {what} gezählt, braucht aber mindestens {needed}: Korrektes Raft würde warten"
         );
     }
-    tr!(
+    say!(
         language,
         "it counted {yes} {what} and needs at least {needed}",
         "er hat {yes} {what} gezählt und braucht mindestens {needed}"
@@ -225,7 +225,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
     let why = match why {
         RoleReason::ElectionTimeout { timeout } => {
             let timeout = language.rounded(timeout);
-            return tr!(
+            return say!(
                 language,
                 "its election timeout of {timeout} ran out",
                 "sein Wahl-Timeout von {timeout} ist abgelaufen"
@@ -247,14 +247,14 @@ fn role_reason(language: Language, why: RoleReason) -> String {
             "er hat 1 Absage gezählt und kann nicht mehr gewinnen",
         ),
         RoleReason::LostElection { no, .. } => {
-            return tr!(
+            return say!(
                 language,
                 "it counted {no} refusals and can no longer win",
                 "er hat {no} Absagen gezählt und kann nicht mehr gewinnen"
             );
         }
         RoleReason::HigherTerm { from, theirs, ours } => {
-            return tr!(
+            return say!(
                 language,
                 "a message from {} has term {theirs}, newer than its own term {ours}",
                 "eine Nachricht von {} hat Term {theirs}, neuer als sein eigener Term {ours}",
@@ -264,14 +264,14 @@ fn role_reason(language: Language, why: RoleReason) -> String {
         RoleReason::HeardLeader { leader } => return heard_as_leader(language, leader),
         RoleReason::NoQuorum { silence, .. } => {
             let silence = language.rounded(silence);
-            return tr!(
+            return say!(
                 language,
                 "it has not heard from a majority for {silence} by its own clock",
                 "er hat nach seiner eigenen Uhr seit {silence} von keiner Mehrheit gehört"
             );
         }
         RoleReason::HandedOver { leader } => {
-            return tr!(
+            return say!(
                 language,
                 "{} asked it to take over",
                 "{} hat ihn aufgefordert zu übernehmen",
@@ -280,7 +280,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
         }
         RoleReason::DiskStalled { stalled } => {
             let stalled = language.rounded(stalled);
-            return tr!(
+            return say!(
                 language,
                 "its disk has been stalled for {stalled} by its own clock",
                 "nach seiner eigenen Uhr hängt seine Platte seit {stalled}"
@@ -303,7 +303,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
 
 /// Reason why a node accepts `leader` as its leader.
 pub(super) fn heard_as_leader(language: Language, leader: NodeId) -> String {
-    tr!(
+    say!(
         language,
         "it heard from leader {}",
         "er hat von Leader {} gehört",
@@ -315,7 +315,7 @@ pub(super) fn heard_as_leader(language: Language, leader: NodeId) -> String {
 pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: VoteRefusal) -> String {
     let is_itself = |node: NodeId| node_name(node).to_string() == voter;
     match why {
-        VoteRefusal::TermOver { ours } => tr!(
+        VoteRefusal::TermOver { ours } => say!(
             language,
             "the request is from an old term; this node is in term {ours}",
             "die Anfrage ist aus einem alten Term; dieser Knoten ist in Term {ours}"
@@ -326,7 +326,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er hat in diesem Term schon für sich selbst gestimmt",
             )
             .into(),
-        VoteRefusal::AlreadyVoted { vote } => tr!(
+        VoteRefusal::AlreadyVoted { vote } => say!(
             language,
             "it already voted for {} in this term",
             "er hat in diesem Term schon für {} gestimmt",
@@ -338,7 +338,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er ist selbst Leader dieses Terms",
             )
             .into(),
-        VoteRefusal::LeaderKnown { leader } => tr!(
+        VoteRefusal::LeaderKnown { leader } => say!(
             language,
             "it already follows leader {}",
             "er folgt schon Leader {}",
@@ -349,7 +349,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
         }
         VoteRefusal::HearsLeader { leader, heard, .. } if is_itself(leader) => {
             let heard = language.rounded(heard);
-            tr!(
+            say!(
                 language,
                 "it is the leader and heard from a majority {heard} ago by its own clock",
                 "er ist Leader und hat nach seiner eigenen Uhr vor {heard} von einer Mehrheit gehört"
@@ -357,7 +357,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
         }
         VoteRefusal::HearsLeader { leader, heard, .. } => {
             let (leader, heard) = (node_name(leader), language.rounded(heard));
-            tr!(
+            say!(
                 language,
                 "it heard from leader {leader} {heard} ago by its own clock",
                 "er hat nach seiner eigenen Uhr vor {heard} von Leader {leader} gehört"
@@ -386,7 +386,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
 pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: DropReason) -> String {
     let why = match why {
         DropReason::TermOver { theirs, ours } => {
-            return tr!(
+            return say!(
                 language,
                 "the message is from term {theirs}, and this node is in term {ours}",
                 "die Nachricht ist aus Term {theirs}, und dieser Knoten ist in Term {ours}"
@@ -397,7 +397,7 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "die Nachricht würde einen committeten Eintrag überschreiben",
         ),
         DropReason::NotAsked { .. } if kind == MessageKind::TimeoutNow => {
-            return tr!(
+            return say!(
                 language,
                 "it does not follow {}, or is not a voter",
                 "er folgt {} nicht oder ist nicht stimmberechtigt",
@@ -412,7 +412,7 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "er wartet nicht auf diese Antwort",
         ),
         DropReason::NotAMember => {
-            return tr!(
+            return say!(
                 language,
                 "as far as it knows, {} is not a member",
                 "soweit er weiß, ist {} kein Mitglied",
@@ -451,12 +451,12 @@ pub(super) fn halted(language: Language, why: HaltReason) -> String {
                 "ein Schreibvorgang auf seine Platte ist gescheitert",
             )
             .into(),
-        HaltReason::LogLost { commit, last } => tr!(
+        HaltReason::LogLost { commit, last } => say!(
             language,
             "a heartbeat says that entry {commit} is stored here, but the log ends with entry {last}: data may be lost",
             "laut Heartbeat ist Eintrag {commit} hier gespeichert, aber das Log endet mit Eintrag {last}: Vielleicht fehlen Daten"
         ),
-        HaltReason::OtherFirstMembers { leader } => tr!(
+        HaltReason::OtherFirstMembers { leader } => say!(
             language,
             "leader {} is not in this node's member list: the nodes may have started with different members",
             "Leader {} fehlt in der Mitgliederliste dieses Knotens: Vielleicht starteten die Knoten mit verschiedenen Mitgliedern",

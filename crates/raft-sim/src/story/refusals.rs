@@ -29,7 +29,7 @@ impl fmt::Display for Refusal {
 
 fn not_leader(language: Language, hint: Option<NodeId>) -> String {
     match hint {
-        Some(leader) => tr!(
+        Some(leader) => say!(
             language,
             "it is not the leader; ask {}",
             "Er ist nicht der Leader; frage {}",
@@ -45,7 +45,7 @@ fn not_leader(language: Language, hint: Option<NodeId>) -> String {
 }
 
 fn transferring_to(language: Language, to: NodeId) -> String {
-    tr!(
+    say!(
         language,
         "it is transferring leadership to {}",
         "Er übergibt gerade die Führung an {}",
@@ -54,7 +54,7 @@ fn transferring_to(language: Language, to: NodeId) -> String {
 }
 
 fn has_halted(language: Language, why: HaltReason) -> String {
-    tr!(
+    say!(
         language,
         "it has halted: {}",
         "Er hat die Arbeit eingestellt ({})",
@@ -89,12 +89,12 @@ fn input(language: Language, error: &InputError) -> String {
             "it is not a voter, so it cannot start an election",
             "Er ist nicht stimmberechtigt und kann deshalb keine Wahl starten",
         ),
-        InputError::NotApplied { upto, applied } => tr!(
+        InputError::NotApplied { upto, applied } => say!(
             language,
             "it cannot take a snapshot up to entry {upto}; the last entry that it has applied is {applied}",
             "Ein Snapshot bis Eintrag {upto} ist nicht möglich; angewendet ist erst Eintrag {applied}"
         ),
-        InputError::NotInSnapshot { upto, snapshot } => tr!(
+        InputError::NotInSnapshot { upto, snapshot } => say!(
             language,
             "it cannot compact its log up to entry {upto}; its snapshot only goes up to entry {snapshot}",
             "Das Log lässt sich nicht bis Eintrag {upto} kürzen; der letzte Snapshot reicht nur bis Eintrag {snapshot}"
@@ -113,12 +113,12 @@ pub(super) fn change(language: Language, error: &ChangeError) -> String {
         ChangeError::NotLeader { hint } => not_leader(language, *hint),
         ChangeError::Transferring { to } => transferring_to(language, *to),
         ChangeError::Halted { why } => has_halted(language, *why),
-        ChangeError::Pending { index } => tr!(
+        ChangeError::Pending { index } => say!(
             language,
             "the last membership change, entry {index}, is not committed yet: wait until it is",
             "Die letzte Änderung der Mitglieder, Eintrag {index}, ist noch nicht committet: Warte, bis sie es ist"
         ),
-        ChangeError::TermNotCommitted { term } => tr!(
+        ChangeError::TermNotCommitted { term } => say!(
             language,
             "no entry of term {term} is committed yet, so earlier changes may still be undone: try again later",
             "Noch ist kein Eintrag aus Term {term} committet, frühere Änderungen können also noch wegfallen: Versuche es später noch einmal"
@@ -127,13 +127,13 @@ pub(super) fn change(language: Language, error: &ChangeError) -> String {
             node,
             matched,
             wanted,
-        } => tr!(
+        } => say!(
             language,
             "{} has the log only up to entry {matched}: it can vote once it has entry {wanted}",
             "{} hat das Log erst bis Eintrag {matched}; stimmberechtigt werden kann er ab Eintrag {wanted}",
             node_name(*node)
         ),
-        ChangeError::NoMajorityAnswers { answering, needed } => tr!(
+        ChangeError::NoMajorityAnswers { answering, needed } => say!(
             language,
             "after this change, only {answering} voters would answer, and a majority is {needed}: add new nodes as \
              learners until they have the log",
@@ -148,7 +148,7 @@ pub(super) fn change(language: Language, error: &ChangeError) -> String {
             "there is no joint configuration to end",
             "Es gibt keine gemeinsame Konfiguration, die man beenden könnte",
         ),
-        ChangeError::SeveralVoters { voters } => tr!(
+        ChangeError::SeveralVoters { voters } => say!(
             language,
             "{voters} voters are too many for one step: change them one by one, or through a joint configuration",
             "{voters} Stimmberechtigte auf einmal sind zu viele: Ändere sie einzeln oder über eine gemeinsame Konfiguration"
@@ -161,7 +161,7 @@ pub(super) fn change(language: Language, error: &ChangeError) -> String {
             "there is no node 0; nodes are numbered from 1",
             "Knoten 0 gibt es nicht; Knoten sind ab 1 nummeriert",
         ),
-        ChangeError::TooMany { members, most } => tr!(
+        ChangeError::TooMany { members, most } => say!(
             language,
             "{members} members of one kind are too many; the limit is {most}",
             "{members} Mitglieder einer Art sind zu viele; möglich sind höchstens {most}"
@@ -181,19 +181,19 @@ pub(super) fn change(language: Language, error: &ChangeError) -> String {
 fn transfer(language: Language, error: &TransferError) -> String {
     match error {
         TransferError::NotLeader { hint } => not_leader(language, *hint),
-        TransferError::LeadsAlready { node } => tr!(
+        TransferError::LeadsAlready { node } => say!(
             language,
             "{} is already the leader",
             "{} ist schon Leader",
             node_name(*node)
         ),
-        TransferError::NotAVoter { node } => tr!(
+        TransferError::NotAVoter { node } => say!(
             language,
             "{} is not a voter, so it cannot become leader",
             "{} ist nicht stimmberechtigt und kann deshalb nicht Leader werden",
             node_name(*node)
         ),
-        TransferError::UnderWay { to } => tr!(
+        TransferError::UnderWay { to } => say!(
             language,
             "{}: wait until that is done",
             "{}: Warte, bis das fertig ist",

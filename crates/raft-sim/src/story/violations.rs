@@ -20,20 +20,20 @@ pub fn broken(violation: &Violation) -> String {
 #[must_use]
 pub fn broken_in(violation: &Violation, language: Language) -> String {
     match *violation {
-        Violation::TwoLeaders { term, first, second } => tr!(
+        Violation::TwoLeaders { term, first, second } => say!(
             language,
             "{} and {} are both leaders of term {term}",
             "{} und {} sind beide Leader in Term {term}",
             node_name(first),
             node_name(second)
         ),
-        Violation::LeaderRewrote { leader, term, last } => tr!(
+        Violation::LeaderRewrote { leader, term, last } => say!(
             language,
             "{} is leader of term {term}, but its log changed at or before entry {last}",
             "{} ist Leader in Term {term}, aber in seinem Log hat sich Eintrag {last} oder ein früherer geändert",
             node_name(leader)
         ),
-        Violation::LogsDiffer { node, index, term } => tr!(
+        Violation::LogsDiffer { node, index, term } => say!(
             language,
             "{}'s log and another log both have entry {index} of term {term}, but that entry or an earlier one differs",
             "das Log von {} und ein anderes haben beide Eintrag {index} aus Term {term}, aber dieser oder ein früherer unterscheidet sich",
@@ -44,19 +44,19 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             term,
             index,
             committed_in,
-        } => tr!(
+        } => say!(
             language,
             "{} is leader of term {term}, but lacks entry {index}, which was committed in term {committed_in}",
             "{} ist Leader in Term {term}, aber ihm fehlt Eintrag {index}, der in Term {committed_in} committet wurde",
             node_name(leader)
         ),
-        Violation::AppliedDiffers { node, index } => tr!(
+        Violation::AppliedDiffers { node, index } => say!(
             language,
             "{} applies entry {index}, but a different entry was applied at this index before",
             "{} wendet Eintrag {index} an, aber an diesem Index wurde schon ein anderer angewendet",
             node_name(node)
         ),
-        Violation::MachinesDiffer { node, index } => tr!(
+        Violation::MachinesDiffer { node, index } => say!(
             language,
             "{}'s state machine differs from the others after entry {index}",
             "die Zustandsmaschine von {} weicht nach Eintrag {index} von den anderen ab",
@@ -67,14 +67,14 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             index,
             holders,
             needed,
-        } => tr!(
+        } => say!(
             language,
             "{} marks entry {index} as committed, but {}, and a majority is {needed}",
             "{} markiert Eintrag {index} als committet, aber {}, und eine Mehrheit sind {needed}",
             node_name(node),
             stored(language, holders)
         ),
-        Violation::NeverCommitted { node, index } => tr!(
+        Violation::NeverCommitted { node, index } => say!(
             language,
             "{} marks entry {index} as committed, but no leader has committed it",
             "{} markiert Eintrag {index} als committet, aber kein Leader hat ihn committet",
@@ -84,13 +84,13 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             node,
             applied,
             committed,
-        } => tr!(
+        } => say!(
             language,
             "{} answers a read with its state after entry {applied}, but entry {committed} was already committed when the client asked",
             "{} antwortet mit seinem Zustand nach Eintrag {applied}, aber als der Client fragte, war schon Eintrag {committed} committet",
             node_name(node)
         ),
-        Violation::CommittedAgain { node, index } => tr!(
+        Violation::CommittedAgain { node, index } => say!(
             language,
             "{} marks entry {index} as committed, but a different entry was committed at this index before",
             "{} markiert Eintrag {index} als committet, aber an diesem Index wurde schon ein anderer committet",
@@ -101,7 +101,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             holders,
             needed,
             ..
-        } => tr!(
+        } => say!(
             language,
             "entry {index} was committed, but {}, and a majority is {needed}",
             "Eintrag {index} war committet, aber {}, und eine Mehrheit sind {needed}",
@@ -113,7 +113,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             from,
             to,
         } => changed_vote(language, node, from, to),
-        Violation::WentBack { node, what, from, to } => tr!(
+        Violation::WentBack { node, what, from, to } => say!(
             language,
             "{}'s {} falls from {from} to {to}",
             "bei {} sinkt {} von {from} auf {to}",
@@ -122,15 +122,15 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
         ),
         Violation::Unsaved { node, term, vote, .. } => {
             let unsaved = match vote {
-                None => tr!(language, "term {term}", "Term {term}"),
-                Some(vote) => tr!(
+                None => say!(language, "term {term}", "Term {term}"),
+                Some(vote) => say!(
                     language,
                     "its vote for {} in term {term}",
                     "seine Stimme für {} in Term {term}",
                     node_name(vote)
                 ),
             };
-            tr!(
+            say!(
                 language,
                 "{} sent a message before {unsaved} was on its disk",
                 "{} hat eine Nachricht gesendet, bevor {unsaved} auf seiner Platte war",
@@ -143,7 +143,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             at,
             upper,
             upto,
-        } => tr!(
+        } => say!(
             language,
             "{}'s last {} entry is {at}, but its last {} entry is only {upto}",
             "bei {} ist der letzte {} Eintrag {at}, der letzte {} aber erst {upto}",
@@ -155,32 +155,32 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             submission,
             index,
             why,
-        } => tr!(
+        } => say!(
             language,
             "the client got a wrong answer to request {}, based on entry {index}: {}",
             "der Client bekam auf Anfrage {} eine falsche Antwort, die auf Eintrag {index} beruht: {}",
             submission.0,
             wrong_answer(language, why)
         ),
-        Violation::DoneTwice { serial, index, .. } => tr!(
+        Violation::DoneTwice { serial, index, .. } => say!(
             language,
             "with entry {index}, command {} of a session is applied a second time",
             "mit Eintrag {index} wird Befehl {} einer Sitzung ein zweites Mal angewendet",
             serial.0
         ),
-        Violation::AnsweredTwice { index, first, second } => tr!(
+        Violation::AnsweredTwice { index, first, second } => say!(
             language,
             "entry {index} was reported as the result of both request {} and request {}",
             "Eintrag {index} wurde als Ergebnis von Anfrage {} und auch von Anfrage {} gemeldet",
             first.0,
             second.0
         ),
-        Violation::NeverAsked { index } => tr!(
+        Violation::NeverAsked { index } => say!(
             language,
             "with entry {index}, a command is applied more often than the client requested it",
             "mit Eintrag {index} wird ein Befehl öfter angewendet, als der Client ihn verlangt hat"
         ),
-        Violation::NotAlive { lacks, .. } => tr!(
+        Violation::NotAlive { lacks, .. } => say!(
             language,
             "the time to recover is over, but the cluster still lacks {}",
             "die Zeit zur Erholung ist vorbei, aber dem Cluster fehlt noch {}",
@@ -203,7 +203,7 @@ fn stored(language: Language, disks: u32) -> String {
         1 => language
             .choose("only 1 disk stores it", "nur 1 Platte speichert ihn")
             .into(),
-        disks => tr!(
+        disks => say!(
             language,
             "only {disks} disks store it",
             "nur {disks} Platten speichern ihn"
@@ -216,12 +216,12 @@ fn changed_vote(language: Language, node: NodeId, from: u64, to: u64) -> String 
     let name = |vote: u64| node_name(NodeId(u32::try_from(vote).unwrap_or_default()));
     let (node, from) = (node_name(node), name(from));
     match to {
-        0 => tr!(
+        0 => say!(
             language,
             "{node} forgot its vote for {from}, although the term is not over",
             "{node} hat seine Stimme für {from} vergessen, obwohl der Term nicht vorbei ist"
         ),
-        to => tr!(
+        to => say!(
             language,
             "{node} voted for {from} and then for {} in the same term",
             "{node} hat im selben Term erst für {from} und dann für {} gestimmt",
@@ -239,31 +239,31 @@ fn unanswered(
 ) -> String {
     let node = node_name(node);
     let request = match submission {
-        Some(submission) => tr!(language, "request {}", "Anfrage {}", submission.0),
-        None => tr!(language, "a membership change", "eine Änderung der Mitglieder"),
+        Some(submission) => say!(language, "request {}", "Anfrage {}", submission.0),
+        None => say!(language, "a membership change", "eine Änderung der Mitglieder"),
     };
     match why {
-        UnansweredReason::Halted => tr!(
+        UnansweredReason::Halted => say!(
             language,
             "{node} halted before it answered {request}",
             "{node} hat die Arbeit eingestellt, ohne {request} zu beantworten"
         ),
-        UnansweredReason::Forgotten => tr!(
+        UnansweredReason::Forgotten => say!(
             language,
             "{node} lost {request} before it answered",
             "{node} hat {request} verloren, ohne zu antworten"
         ),
-        UnansweredReason::Repeated => tr!(
+        UnansweredReason::Repeated => say!(
             language,
             "{node} still processes a request that it already answered",
             "{node} bearbeitet noch eine Anfrage, die er schon beantwortet hat"
         ),
-        UnansweredReason::Settled => tr!(
+        UnansweredReason::Settled => say!(
             language,
             "{node} applied every entry that {request} depends on, but did not answer it",
             "{node} hat alles angewendet, wovon {request} abhängt, aber nicht geantwortet"
         ),
-        UnansweredReason::NoLeader => tr!(
+        UnansweredReason::NoLeader => say!(
             language,
             "{node} has heard from no leader for 20 election timeouts, but did not refuse {request}",
             "{node} hat seit 20 Wahl-Timeouts von keinem Leader gehört, aber {request} nicht abgelehnt"

@@ -76,7 +76,7 @@ fn untranslated_in_lesson(text: &str) -> Vec<usize> {
 fn untranslated_in_rust(code: &str) -> Vec<usize> {
     let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap_or(code);
     let mut found = Vec::new();
-    for call in ["Text::english(", "english_word(", "say!(", "tr!("] {
+    for call in ["Text::english(", "english_word(", "say!("] {
         for (start, _) in code.match_indices(call) {
             let before = &code[..start];
             let arguments = &code[start + call.len()..];
@@ -84,7 +84,7 @@ fn untranslated_in_rust(code: &str) -> Vec<usize> {
             if before.ends_with(|char: char| char.is_alphanumeric() || char == '_') {
                 continue;
             }
-            // The macros call themselves with `$english`.
+            // The macro calls itself with `$english`.
             let is_definition = before.ends_with("fn ") || arguments.starts_with('$');
             let is_translated = call.ends_with("!(") && has_second_text(arguments);
             if !is_definition && !is_translated {
@@ -115,10 +115,10 @@ fn rust_texts_without_german_are_found() {
         Text::english("Stop");
         say!("a \", \"b", "c");
         say!("a \", \"b");
-        tr!(language,
+        say!(language,
             "term {}",
             "Term {}", term);
-        tr!(language, "term {}", term);
+        say!(language, "term {}", term);
         include_str!("file");
         const fn english_word(name: &str) {}
         english_word("log", "5.3", "A list."),"#;

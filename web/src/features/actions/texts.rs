@@ -1,8 +1,7 @@
 //! Texts of the actions on the stage.
 
 use crate::i18n::Text;
-use raft_narration::say;
-use raft_sim::Letter;
+use raft_sim::{Letter, say};
 
 // ---- cards ------------------------------------------------------------------------------------------------
 

@@ -1,7 +1,7 @@
 //! Texts for stored runs.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const RECENT_HELP: Text = Text::new(
     "The last runs that you started or opened. They are stored only in this browser.",

@@ -1,7 +1,7 @@
 //! Texts for branches and comparisons.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 // ---- branches ---------------------------------------------------------------------------------------------
 

@@ -1,7 +1,7 @@
 //! Texts of Break Raft. The texts of the cards are in `web/cards.txt`.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const CARDS_HELP: Text = Text::new(
     "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. In each topic, easy cards come first.",

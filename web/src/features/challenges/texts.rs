@@ -2,7 +2,7 @@
 
 use crate::features::challenges::content::Difficulty;
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const TITLE: Text = Text::new("Challenges", "Aufgaben");
 pub const DESCRIPTION: Text = Text::new(

@@ -1,9 +1,8 @@
 //! Texts of the command form.
 
 use crate::i18n::Text;
-use raft_narration::say;
 use raft_narration::story::silence::NoAnswerReason;
-use raft_sim::Letter;
+use raft_sim::{Letter, say};
 
 pub const TO_LEADER: Text = Text::new("to: leader", "an: Leader");
 pub const TO_FOLLOWER: Text = Text::new("to: follower", "an: Follower");

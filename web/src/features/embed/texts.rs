@@ -1,7 +1,7 @@
 //! Texts of an embedded page.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const OPEN: Text = Text::new("Open in Raftarium", "In Raftarium öffnen");
 pub const OPEN_HELP: Text = Text::new(

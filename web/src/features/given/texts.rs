@@ -1,8 +1,8 @@
 //! Texts of the editor for logs.
 
 use crate::i18n::{Text, language};
-use raft_narration::say;
 use raft_sim::given::{FIGURE_7, FIGURE_8_C, FIGURE_8_E, Reading, TableError};
+use raft_sim::say;
 
 pub(super) const FORMAT: Text = Text::new(
     "A line for each node, a term for each entry, “-” for an empty log. A line may end in “stopped” or “term 5”.",

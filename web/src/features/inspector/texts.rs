@@ -1,9 +1,8 @@
 //! Texts of the inspector.
 
 use crate::i18n::Text;
-use raft_narration::say;
 use raft_sim::raft::HaltReason;
-use raft_sim::{Letter, MessageKind, PacketKind, node_name};
+use raft_sim::{Letter, MessageKind, PacketKind, node_name, say};
 
 // ---- a node -----------------------------------------------------------------------------------------------
 

@@ -2,7 +2,7 @@
 
 use crate::i18n::Text;
 use raft_lab::modes::real::Moment;
-use raft_narration::say;
+use raft_sim::say;
 
 // ---- what the page shows ----------------------------------------------------------------------------------
 

@@ -1,7 +1,7 @@
 //! Texts for members, leadership transfer, snapshots and reads.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 // ---- changing the members ---------------------------------------------------------------------------------
 

@@ -2,8 +2,8 @@
 
 use crate::features::metrics::content::is_time;
 use crate::i18n::{Text, grouped};
-use raft_narration::say;
 use raft_sim::metrics::Kind;
+use raft_sim::say;
 
 pub const METRICS: Text = Text::new("Metrics", "Metriken");
 pub const P90: Text = Text::new("90% up to", "90 % bis");

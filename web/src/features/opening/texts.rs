@@ -1,7 +1,7 @@
 //! Texts of the opening.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const HEADLINE: Text = Text::new(
     "Five computers agree on one\u{a0}log, even when some of them fail.",

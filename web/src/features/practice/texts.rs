@@ -2,7 +2,7 @@
 
 use crate::i18n::Text;
 use raft_lab::modes::practice::{Kinds, Plan, texts};
-use raft_narration::say;
+use raft_sim::say;
 
 pub(super) const WATCH: Text = Text::new("Watch it", "Ansehen");
 pub(super) const CHECK: Text = Text::new("Check", "Prüfen");

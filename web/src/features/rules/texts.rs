@@ -1,10 +1,9 @@
 //! Texts of the tab *Rules*.
 
 use crate::i18n::{self, Text, language};
-use raft_narration::say;
-use raft_sim::Settings;
 use raft_sim::edits::{Expression, RuleName};
 use raft_sim::story::{and, rule_title};
+use raft_sim::{Settings, say};
 
 pub(super) const REWRITE: Text = Text::new("Rewrite a rule", "Eine Regel umschreiben");
 pub(super) const REWRITE_HELP: Text = Text::new(

@@ -2,8 +2,7 @@
 
 use crate::i18n::Text;
 use raft_lab::scenes::{LOST_MESSAGES_PER_TEN, SceneNodes};
-use raft_narration::say;
-use raft_sim::node_name;
+use raft_sim::{node_name, say};
 
 pub const SCENES: Text = Text::new("Things to try", "Zum Ausprobieren");
 pub const THIS_CLUSTER: Text = Text::new("On this cluster", "Mit diesem Cluster");

@@ -2,8 +2,7 @@
 
 use crate::i18n::Text;
 use raft_narration::format::span;
-use raft_narration::say;
-use raft_sim::LinkSettings;
+use raft_sim::{LinkSettings, say};
 
 // ---- links ------------------------------------------------------------------------------------------------
 

@@ -1,7 +1,7 @@
 //! Texts for sharing a run: as a link, a file, a test or an image, or embedded in another page.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const MORE_EXPORTS: Text = Text::new(
     "For a recording, a test, an SVG or a clip, search the commands for \u{201c}save\u{201d}.",

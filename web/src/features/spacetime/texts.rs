@@ -1,7 +1,7 @@
 //! Texts about the space-time diagram.
 
 use crate::i18n::{Text, language};
-use raft_narration::say;
+use raft_sim::say;
 
 /// Label for screen readers.
 pub const SPACETIME_LABEL: Text = Text::new(

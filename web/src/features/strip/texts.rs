@@ -1,9 +1,8 @@
 //! Texts of the page of a strip.
 
 use crate::i18n::Text;
-use raft_narration::say;
 use raft_narration::strip::Strip;
-use raft_sim::Term;
+use raft_sim::{Term, say};
 
 pub(super) const WITH_PAPER: Text = Text::new("With the paper’s rule", "Mit der Regel des Papers");
 pub(super) const WITH_YOURS: Text = Text::new("With your Raft", "Mit deinem Raft");

@@ -1,7 +1,7 @@
 //! Texts about the table of the cluster.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const TABLE: Text = Text::new("The cluster", "Der Cluster");
 pub const COLUMNS: [Text; 11] = [

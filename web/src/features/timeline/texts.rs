@@ -2,10 +2,9 @@
 
 use crate::i18n::Text;
 use raft_narration::format::shortened;
-use raft_narration::say;
 use raft_narration::story::entry::short;
 use raft_sim::kv::ClientRequest;
-use raft_sim::{Action, EntryText};
+use raft_sim::{Action, EntryText, say};
 
 /// The maximum length of a command in a label, in characters. Longer commands are shortened.
 const COMMAND_CHARS_MAX: usize = 9;

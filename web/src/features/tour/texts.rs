@@ -3,7 +3,7 @@
 use crate::i18n::Text;
 pub use crate::i18n::{AGAIN, BACK, CONTINUE};
 use raft_lessons::{Decision, DecisionKind as Kind};
-use raft_narration::say;
+use raft_sim::say;
 
 pub const SKIP: Text = Text::new("Skip ahead", "Vorspulen");
 pub const NEXT_CHAPTER: Text = Text::new("Next chapter", "Nächstes Kapitel");

@@ -1,7 +1,7 @@
 //! Texts of the trace page. The report itself is in English, as in the terminal.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub(super) const UNREADABLE: Text = Text::new(
     "This trace is damaged, or from a later version. Run the check again.",

@@ -1,7 +1,7 @@
 //! Texts for the space-time diagram and for the explanations of why an event happened.
 
 use crate::i18n::Text;
-use raft_narration::say;
+use raft_sim::say;
 
 pub const SPACETIME: Text = Text::new("Space-time", "Raumzeit");
 

@@ -1,8 +1,7 @@
 //! The sentences for what the page has done.
 
-use raft_narration::say;
 use raft_narration::story::texts::names;
-use raft_sim::Action;
+use raft_sim::{Action, say};
 
 /// `actions` were performed together, the last one first.
 pub(in super::super) fn by_page(actions: &[&Action]) -> Option<String> {

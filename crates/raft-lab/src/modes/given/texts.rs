@@ -3,10 +3,9 @@
 use crate::modes::proof::Proof;
 use raft_narration::i18n::{Text, language};
 use raft_narration::nouns::plain_names as names;
-use raft_narration::say;
 use raft_sim::given::{Candidate, Row, Table, TableError};
 use raft_sim::raft::VoteRefusal;
-use raft_sim::{LogId, NodeId, Term, node_name};
+use raft_sim::{LogId, NodeId, Term, node_name, say};
 
 pub(crate) const STARTS_HERE: Text = Text::new(
     "The cluster starts from these logs.",

@@ -5,8 +5,7 @@ use super::stages::Stage;
 use super::step::Step;
 use raft_narration::i18n::{Text, language};
 use raft_narration::nouns::{command, node_name};
-use raft_narration::say;
-use raft_sim::{Action, Term, letter};
+use raft_sim::{Action, Term, letter, say};
 
 pub(super) const fn stage(stage: Stage) -> Text {
     match stage {

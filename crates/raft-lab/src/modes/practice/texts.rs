@@ -6,11 +6,10 @@ use super::question::Question;
 use super::situation::Delivery;
 use crate::modes::given::texts::{verdict, votes};
 use raft_narration::i18n::{Text, language};
-use raft_narration::say;
 use raft_narration::story::safe::texts::why_safe;
 use raft_sim::edits::{Decision, Expression, Name, RuleName, Value};
 use raft_sim::story::quote_clause;
-use raft_sim::{Index, NodeId, Observed, node_name};
+use raft_sim::{Index, NodeId, Observed, node_name, say};
 use std::cmp::Ordering;
 
 pub(crate) const PRACTICE: Text = Text::new("Practice", "Üben");

@@ -2,9 +2,8 @@
 
 use crate::i18n::Text;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::{names, number};
-use raft_sim::NodeId;
+use raft_sim::{NodeId, say};
 
 pub(super) const KEEPS_WRITING: Text = Text::new("The client keeps writing.", "Der Client schreibt weiter.");
 pub(super) fn commits_each(leader: NodeId) -> String {

@@ -3,7 +3,7 @@
 pub mod prepared;
 
 use crate::i18n::Text;
-use crate::say;
+use raft_sim::say;
 
 pub(super) const PRE_VOTE: Text = Text::new(
     "This is a pre-vote, which figure 2 does not have. The rule decides only the real election.",

@@ -3,9 +3,8 @@
 use super::{lacking, rank};
 use crate::i18n::Text;
 use crate::nouns::plain_names as names;
-use crate::say;
-use raft_sim::LogId;
 use raft_sim::given::Table;
+use raft_sim::{LogId, say};
 
 pub(crate) const COMMITS_ARE_UNKNOWN: Text = Text::new(
     "A table of logs does not tell who knows of a commit.",

@@ -1,9 +1,8 @@
 //! Texts about why the client gets no answer.
 
 use crate::i18n;
-use crate::say;
 use crate::story::silence::{Lag, NoAnswerReason};
-use raft_sim::Letter;
+use raft_sim::{Letter, say};
 
 pub fn silent(node: Letter, silence: NoAnswerReason, again: Option<&str>) -> String {
     let why = match silence {

@@ -2,8 +2,7 @@
 
 use super::majority::Count;
 use crate::i18n::Text;
-use crate::say;
-use raft_sim::LogId;
+use raft_sim::{LogId, say};
 
 pub const NO_NEXT_STEP: Text = Text::new(
     "Nothing more happens in this run for now.",

@@ -1,12 +1,13 @@
 //! Texts about why something happened.
 
 use crate::i18n::Text;
-use crate::say;
 use crate::story::why::Question;
 use crate::topology::stale_leader::StaleLeader;
 use crate::topology::stale_leader::texts::nobody_leads;
 use raft_sim::raft::{AppendSource, VoteRefusal};
-use raft_sim::{Event, EventId, EventKind, Index, Letter, MessageKind, Packet, PacketKind, Role, node_name};
+use raft_sim::{
+    Event, EventId, EventKind, Index, Letter, MessageKind, Packet, PacketKind, Role, node_name, say,
+};
 
 pub(crate) const TOO_LONG_AGO: Text = Text::new(
     "This happened too long ago to explain it from here. Go back in time and ask again.",

@@ -3,11 +3,10 @@
 use super::Verdict;
 use crate::i18n::Text;
 use crate::nouns::plain_names as names;
-use crate::say;
 use crate::strip::Panel;
 use crate::strip::logs::{Logs, Row};
 use raft_sim::given::{self, Election, Holder, Refutation, Table};
-use raft_sim::{Index, LogId, NodeId, Term, node_name};
+use raft_sim::{Index, LogId, NodeId, Term, node_name, say};
 
 pub(super) const NO_WINNER: Text = Text::new("no possible winner", "kein Sieger möglich");
 

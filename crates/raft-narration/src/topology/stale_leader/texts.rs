@@ -1,8 +1,7 @@
 //! Texts about a cluster without a leader.
 
 use super::StaleLeader;
-use crate::say;
-use raft_sim::{Running, node_name};
+use raft_sim::{Running, node_name, say};
 
 pub(crate) fn nobody_leads(followed: Option<StaleLeader>) -> String {
     let Some(StaleLeader {

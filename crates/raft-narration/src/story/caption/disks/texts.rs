@@ -2,9 +2,8 @@
 
 use crate::format::span;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::{names, number};
-use raft_sim::{Micros, NodeId};
+use raft_sim::{Micros, NodeId, say};
 
 fn count(count: usize) -> String {
     number(u32::try_from(count).unwrap_or(u32::MAX))

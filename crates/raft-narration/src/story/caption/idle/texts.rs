@@ -2,9 +2,8 @@
 
 use crate::i18n::Text;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::names;
-use raft_sim::{Index, NodeId, Term};
+use raft_sim::{Index, NodeId, Term, say};
 
 pub(super) fn keep_tails(followers: &[NodeId], leader: NodeId) -> String {
     let (who, leader) = (names(followers), node_name(leader));

@@ -6,11 +6,10 @@ use crate::conditions::texts::rule_name;
 use crate::format::{span, with_capital};
 use crate::i18n::{Language, Text, language};
 use crate::nouns::{node_name, with_nodes};
-use crate::say;
 use crate::story::lines::LineContent;
 use crate::story::texts::{YOU, names, was_leader};
 use crate::topology::disks::is_slow;
-use raft_sim::{Action, DiskSettings, MessageId, NodeId, Settings, Term, story};
+use raft_sim::{Action, DiskSettings, MessageId, NodeId, Settings, Term, say, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
 /// changed, `sides` are the groups of a split network, and `leader_term` is the term in which the node was leader.

@@ -3,12 +3,11 @@
 use crate::format::{span, with_capital};
 use crate::i18n::Text;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::lines::late_effect::{Fault, texts as late};
 use crate::story::lines::logs::Write;
 use crate::story::texts::{names, plural};
 use raft_sim::raft::{Configuration, RoleReason};
-use raft_sim::{Index, Micros, NodeId};
+use raft_sim::{Index, Micros, NodeId, say};
 
 pub(super) const STEPS_DOWN: Text = Text::new("steps down", "tritt zurück");
 pub(super) const ADDS_NO_OP: Text = Text::new("adds an empty entry", "hängt einen leeren Eintrag an");

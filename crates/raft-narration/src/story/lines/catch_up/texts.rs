@@ -2,9 +2,8 @@
 
 use crate::i18n::Text;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::{names, number, plural};
-use raft_sim::NodeId;
+use raft_sim::{NodeId, say};
 
 pub(super) fn is_catching_up(nodes: usize) -> &'static str {
     plural(

@@ -3,12 +3,11 @@
 use crate::format::shortened;
 use crate::i18n::{Text, language};
 use crate::nouns::{self, node_name};
-use crate::say;
 use crate::story::entry::command_text;
 use crate::story::texts::{CAN_PLURAL, CAN_SINGULAR, are_needed, names, number, plural};
 use raft_sim::kv::ClientRequest;
 use raft_sim::story::and;
-use raft_sim::{LogId, NodeId, Term};
+use raft_sim::{LogId, NodeId, Term, say};
 
 /// The maximum length of a command in a sentence, in characters. Longer commands are shortened.
 const NAME_CHARS_MAX: usize = 24;

@@ -2,9 +2,8 @@
 
 use crate::i18n::Text;
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::{names, number};
-use raft_sim::NodeId;
+use raft_sim::{NodeId, say};
 
 pub(super) const NOTHING_CHANGES: Text = Text::new(
     "Nothing changes: followers talk only to the leader",

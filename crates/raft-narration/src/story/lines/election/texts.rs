@@ -2,11 +2,10 @@
 
 use crate::i18n::{Text, language};
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::texts::{names, number, plural};
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::story::and;
-use raft_sim::{NodeId, Term};
+use raft_sim::{NodeId, Term, say};
 
 pub(super) fn starts_election(nodes: usize) -> &'static str {
     plural(

@@ -2,7 +2,7 @@
 
 use super::Fault;
 use crate::nouns::node_name;
-use crate::say;
+use raft_sim::say;
 
 fn name(fault: Fault) -> String {
     match fault {

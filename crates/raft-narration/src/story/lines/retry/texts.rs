@@ -1,12 +1,11 @@
 //! Texts for the lines about retries.
 
 use crate::nouns::node_name;
-use crate::say;
 use crate::story::lines::command::Entry;
 use crate::story::lines::{Fact, LineContent, State};
 use crate::story::texts::{CLIENT, names};
 use raft_sim::kv::Answer;
-use raft_sim::{Index, NodeId};
+use raft_sim::{Index, NodeId, say};
 
 pub(super) fn retried(name: &str, asked: NodeId, is_silent: bool) -> LineContent {
     let asked = node_name(asked);

@@ -3,12 +3,11 @@
 use super::{Series, Writes};
 use crate::format::{hundredths, with_capital};
 use crate::i18n::Text;
-use crate::say;
 use crate::story::lines::late_effect::{Fault, texts::delayed};
 use crate::story::lines::{Fact, LineContent, State};
 use crate::story::texts::{CLIENT, names, number};
 use raft_sim::traffic::KEY;
-use raft_sim::{Micros, Term};
+use raft_sim::{Micros, Term, say};
 
 const WRITES: Text = Text::new("Writes", "Das Schreiben");
 const HAVE_STOPPED: Text = Text::new("have stopped", "stockt");
