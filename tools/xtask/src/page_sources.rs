@@ -109,7 +109,8 @@ mod tests {
         let ours = directories.filter_map(|directory| Path::new(directory).canonicalize().ok());
         let mut ours: Vec<_> = ours.collect();
         ours.sort();
-        ours.dedup();
+        // Watching a directory covers the crates inside it.
+        ours.dedup_by(|inner, outer| inner.starts_with(outer));
         let config = sh().read_file(root.join("Trunk.toml")).unwrap();
         let mut watched: Vec<_> = watched(&config)
             .unwrap()

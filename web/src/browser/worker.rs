@@ -8,7 +8,7 @@ use crate::browser::listen::Listener;
 use crate::browser::request_boot_resource;
 use crate::i18n;
 use js_sys::Array;
-use raftarium_finder::Report;
+use raftarium_worker::Report;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageEvent};
 

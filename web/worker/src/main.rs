@@ -4,7 +4,7 @@
 //!
 //! The native build does nothing. On the command line, use `raftarium search` instead.
 
-use raftarium_finder::{EditRequest, Finder, Report, SearchRequest};
+use raftarium_worker::{EditRequest, Finder, Report, SearchRequest};
 use std::cell::RefCell;
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -14,7 +14,7 @@ use crate::tools::system;
 /// With the core, these are the crates of the first tier. All cases of the lab's sweeps take too long for `.ci/run`.
 const SAFETY_CRATES: &str =
     "--package=raft-tape --package=raft-sim --package=raft-lessons --package=raftarium-tests";
-const LAB_CRATES: &str = "--package=raftarium-finder --package=raft-narration --package=raft-lab";
+const LAB_CRATES: &str = "--package=raftarium-worker --package=raft-narration --package=raft-lab";
 
 const PACKET_LOSS_TESTS: &str = "outages::packet_loss::";
 const TRANSLATED_EVENTS_TEST: &str = "german_descriptions_are_translated";

@@ -9,7 +9,7 @@ use crate::i18n::{self, Text};
 use raft_narration::strip::Strip;
 use raft_sim::Recording;
 use raft_sim::edits::{EditSearch, Expression, Harm};
-use raftarium_finder::{EditRequest, Report, Stage};
+use raftarium_worker::{EditRequest, Report, Stage};
 use std::rc::Rc;
 use yew::Callback;
 

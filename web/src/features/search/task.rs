@@ -6,7 +6,7 @@
 use crate::browser::worker::Worker;
 use crate::i18n;
 use raft_sim::{EventId, Recording};
-use raftarium_finder::{Report, SearchRequest, Stage, next_run_number};
+use raftarium_worker::{Report, SearchRequest, Stage, next_run_number};
 use yew::prelude::*;
 
 /// Messages from the worker, each with the number of its search.

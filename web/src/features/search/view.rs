@@ -8,7 +8,7 @@ use crate::ui::dialogs::Dialog;
 use raft_lab::command::Command;
 use raft_sim::goal::Goal;
 use raft_sim::{EventId, Recording};
-use raftarium_finder::SearchRequest;
+use raftarium_worker::SearchRequest;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
