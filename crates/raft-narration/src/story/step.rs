@@ -185,7 +185,7 @@ impl Step {
         };
         let (changes, entries) = changes::list(&facts);
         let checks = checks::list(&facts);
-        let notes = notes::list(&facts, &checks);
+        let (notes, has_extension) = notes::list(&facts, &checks);
         let outputs = outputs::list(&facts);
         let messages = facts.kinds().filter_map(|what| match what {
             EventKind::Sent(packet) | EventKind::Lost(packet, _) => Some(packet.name),
@@ -197,7 +197,7 @@ impl Step {
             receiver: input::receiver(&facts),
             input: input::title(&facts),
             fields: input::fields(&facts),
-            has_extension: notes::has_extension(&facts, &notes),
+            has_extension,
             notes,
             caption: caption::caption(&facts, &changes, &outputs),
             marks: Marks {

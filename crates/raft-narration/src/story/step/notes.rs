@@ -14,7 +14,7 @@ use raft_sim::raft::{AppendSource, CommitReason, DropReason, Message, RoleReason
 use raft_sim::{Event, EventKind, Index, MessageKind, NodeId, PacketKind, Role, node_name, story};
 
 /// The notes on how we differ from figure 2.
-pub(super) const EXTENSIONS: [Text; 8] = [
+const EXTENSIONS: [Text; 8] = [
     texts::PRE_VOTE,
     texts::CHECK_QUORUM,
     texts::GIVES_UP,
@@ -25,7 +25,8 @@ pub(super) const EXTENSIONS: [Text; 8] = [
     texts::DOES_NOT_WAIT,
 ];
 
-pub(super) fn list(facts: &Facts<'_>, checks: &[Check]) -> Vec<String> {
+/// Returns the notes, and `true` if one is about something that Figure 2 only does differently.
+pub(super) fn list(facts: &Facts<'_>, checks: &[Check]) -> (Vec<String>, bool) {
     let mut notes = of_counts(facts, checks);
     let deviations = Deviations::of(facts.cluster);
     let inputs = facts.records.iter().filter(|record| is_input(record)).count();
@@ -101,21 +102,17 @@ pub(super) fn list(facts: &Facts<'_>, checks: &[Check]) -> Vec<String> {
         EventKind::Accepted { .. } if advances_next_index(facts) => Some(texts::DOES_NOT_WAIT),
         _ => None,
     });
-    notes.extend(of_input.into_iter().chain(of_events).take(1).map(String::from));
+    let topic = of_input.into_iter().chain(of_events).next();
+    notes.extend(topic.map(String::from));
     if let Some(follower) = sent_again(facts).filter(|_| !matches!(facts.main.what, EventKind::Sent(_))) {
         notes.push(texts::also_sends_again(&node_name(follower).to_string()));
     }
     if inputs > 1 && facts.cluster.follows_tapes() {
         notes.push(texts::several_inputs(inputs));
     }
-    notes
-}
-
-/// Returns `true` if one of the notes is about something that Figure 2 only does differently.
-pub(super) fn has_extension(facts: &Facts<'_>, notes: &[String]) -> bool {
-    let is_of_extension = |note: &String| EXTENSIONS.iter().any(|text| text.now() == note);
-    !facts.cluster.is_figure_2_only()
-        && (notes.iter().any(is_of_extension) || refusal_beyond_figure(facts).is_some())
+    let is_extension =
+        topic.is_some_and(|topic| EXTENSIONS.contains(&topic)) || refusal_beyond_figure(facts).is_some();
+    (notes, is_extension && !is_figure_2_only)
 }
 
 /// Says whose copies or votes a check has counted.

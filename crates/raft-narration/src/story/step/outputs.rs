@@ -22,17 +22,27 @@ const NAMED_RECEIVERS_MAX: usize = 4;
 /// The longest answer of the state machine, in characters.
 const ANSWER_CHARS_MAX: usize = 60;
 
+/// What goes to several nodes alike.
+struct Output {
+    line: String,
+    receivers: Vec<NodeId>,
+    is_heartbeat: bool,
+}
+
 pub(super) fn list(facts: &Facts<'_>) -> Vec<String> {
-    let mut lines: Vec<(String, Vec<NodeId>)> = Vec::new();
+    let mut lines: Vec<Output> = Vec::new();
     for record in &facts.records {
+        let mut is_heartbeat = false;
         let (line, to) = match &record.what {
             EventKind::Sent(packet) => {
                 let packet = facts.unmarked(*packet, content(facts, packet));
+                is_heartbeat = is_empty_append(&packet);
                 (sent(facts, &packet), packet.name.to.node())
             }
             _ if record.id == facts.input.id => continue,
             EventKind::Node(Event::Withheld { kind, to, .. }) => {
                 let packet = withheld(facts, record, *kind, *to);
+                is_heartbeat = is_empty_append(&packet);
                 (texts::after_disk(&sent(facts, &packet)), Some(*to))
             }
             EventKind::Lost(packet, why) => (
@@ -74,20 +84,27 @@ pub(super) fn list(facts: &Facts<'_>) -> Vec<String> {
                 }
             }
         };
-        match lines.iter_mut().find(|(other, _)| *other == line) {
-            Some((_, receivers)) => receivers.extend(to.filter(|to| !receivers.contains(to))),
-            None => lines.push((line, to.into_iter().collect())),
+        match lines.iter_mut().find(|other| other.line == line) {
+            Some(Output { receivers, .. }) => receivers.extend(to.filter(|to| !receivers.contains(to))),
+            None => lines.push(Output {
+                line,
+                receivers: to.into_iter().collect(),
+                is_heartbeat,
+            }),
         }
     }
-    let lines = lines.iter();
-    lines
-        .map(|(line, receivers)| line.replace(RECEIVERS, &receiver_names(facts, line, receivers)))
-        .collect()
+    let named = |output: &Output| output.line.replace(RECEIVERS, &receiver_names(facts, output));
+    lines.iter().map(named).collect()
+}
+
+fn is_empty_append(packet: &Packet) -> bool {
+    packet.kind == PacketKind::Raft(MessageKind::AppendEntries) && packet.entries == 0
 }
 
 /// With many names, the fields of a round of heartbeats would not fit into the line.
-fn receiver_names(facts: &Facts<'_>, line: &str, receivers: &[NodeId]) -> String {
-    let is_round = facts.cluster.is_figure_2_only() && line.contains(&texts::append_with(0));
+fn receiver_names(facts: &Facts<'_>, output: &Output) -> String {
+    let receivers = &output.receivers;
+    let is_round = facts.cluster.is_figure_2_only() && output.is_heartbeat;
     let are_all = receivers.len() + 1 == facts.before.len();
     match is_round && are_all && receivers.len() > NAMED_RECEIVERS_MAX {
         true => texts::ALL_OTHERS.into(),
