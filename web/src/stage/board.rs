@@ -250,7 +250,7 @@ impl BoardSvg {
         let distance = old.span(from).0 - new.span(new.column(first)?).0;
         (has_rested && distance > 0.0).then_some(Slide {
             distance,
-            edge: new.grid.state,
+            edge: new.grid.cells().right,
         })
     }
 

@@ -44,7 +44,12 @@ pub(super) fn elections(layer: &Element, geometry: &Geometry) {
     for head in table.rows.iter().map(|row| &row.head) {
         let band = geometry.row(head.node);
         let (y, half) = (band.centre().y, (band.height() / 2.0).min(16.0));
-        let button = Rect::new(grid.state + grid.font * 0.4, y - half, grid.area.right, y + half);
+        let button = Rect::new(
+            grid.side().left + grid.font * 0.4,
+            y - half,
+            grid.side().right,
+            y + half,
+        );
         let group = add(layer, "g", "election");
         let mut text = texts::STOPPED.into();
         if let Some(candidate) = candidates.iter().find(|candidate| candidate.node == head.node) {

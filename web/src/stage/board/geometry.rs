@@ -38,7 +38,7 @@ impl Geometry<'_> {
 
     /// About 1, except for a thumbnail.
     fn scale(&self) -> f64 {
-        (self.grid.state - self.grid.left) / f64::from(self.table.widths.room.max(1))
+        self.grid.cells().width() / f64::from(self.table.widths.room.max(1))
     }
 
     /// The left and right edge of a column's cells.
@@ -96,7 +96,7 @@ impl Geometry<'_> {
         Rect::new(
             self.grid.left + self.half_gap(),
             top,
-            self.grid.state - self.half_gap(),
+            self.grid.cells().right - self.half_gap(),
             bottom,
         )
     }

@@ -36,8 +36,8 @@ pub(crate) struct Grid {
     pub(crate) left: f64,
     /// The width of the user's labels, which stand before that column.
     pub(crate) label: f64,
-    /// The left edge of the state column, or of the answers.
-    pub(crate) state: f64,
+    /// The width of the [side column](Self::side).
+    side_width: f64,
     /// The number of columns of a lesson that has room, or of given logs.
     pub(crate) slots: u32,
     /// The width of such a column, with its gap.
@@ -65,23 +65,44 @@ impl Grid {
         let free = (area.height() - header - footer).max(0.0);
         let rows_height = free.min(ROW_PITCH_MAX * count_as_f64(rows));
         let left = area.left + if narrow { 30.0 } else { 42.0 };
-        let state = (area.right - if narrow { 46.0 } else { 66.0 }).max(left);
-        let min_slot_width = if narrow { 56.0 } else { 66.0 };
-        let slots = whole_pixels((state - left) / min_slot_width).clamp(3, 12);
-        Self {
+        let grid = Self {
             area,
             top: area.top + header + (free - rows_height) / 2.0,
             left,
-            label: 0.0,
-            state,
-            slots,
-            slot: (state - left) / f64::from(slots),
+            side_width: f64::min(if narrow { 46.0 } else { 66.0 }, area.right - left),
             font,
-            is_large: false,
-            has_wide_tiles: false,
             rows,
             rows_height,
+            ..Self::default()
+        };
+        let min_slot_width = if narrow { 56.0 } else { 66.0 };
+        grid.with_slots(whole_pixels(grid.cells().width() / min_slot_width).clamp(3, 12))
+    }
+
+    fn with_slots(self, slots: u32) -> Self {
+        let slot = self.cells().width() / f64::from(slots);
+        Self { slots, slot, ..self }
+    }
+
+    /// The area of the entries. All widths of cells follow from it.
+    pub(crate) fn cells(&self) -> Rect {
+        Rect {
+            left: self.left,
+            right: self.side().left,
+            ..self.rows_area()
         }
+    }
+
+    /// The column at the right edge: each node's state, or in *Logs* its button for an election. It may have no width.
+    pub(crate) fn side(&self) -> Rect {
+        Rect {
+            left: self.area.right - self.side_width,
+            ..self.rows_area()
+        }
+    }
+
+    pub(crate) fn has_side(&self) -> bool {
+        self.side_width > 0.0
     }
 
     /// The grid of the opening: a few large cells, a state with both of its keys on one line, and one line below the
@@ -95,17 +116,15 @@ impl Grid {
         let header = font * 1.6;
         let free = (area.height() - header - font * 1.7).max(0.0);
         let rows_height = free.min(LARGE_ROW_PITCH_MAX * count_as_f64(rows));
-        let state = (area.right - font * 5.2).max(usual.left);
-        Self {
+        let grid = Self {
             top: area.top + header + (free - rows_height) / 2.0,
-            state,
-            slots: LARGE_CELLS,
-            slot: (state - usual.left) / f64::from(LARGE_CELLS),
+            side_width: (font * 5.2).min(area.right - usual.left),
             font,
             is_large: true,
             rows_height,
             ..usual
-        }
+        };
+        grid.with_slots(LARGE_CELLS)
     }
 
     /// The grid of the opening once its large cells have run out.
@@ -117,14 +136,9 @@ impl Grid {
     }
 
     /// Gives the room of the state to this number of columns.
-    pub(crate) fn without_state(self, slots: u32) -> Self {
-        let slots = slots.max(3);
-        Self {
-            state: self.area.right,
-            slots,
-            slot: (self.area.right - self.left) / f64::from(slots),
-            ..self
-        }
+    pub(crate) fn without_state(mut self, slots: u32) -> Self {
+        self.side_width = 0.0;
+        self.with_slots(slots.max(3))
     }
 
     pub(crate) fn is_narrow(&self) -> bool {
@@ -132,7 +146,7 @@ impl Grid {
     }
 
     pub(crate) fn widths(&self) -> Widths {
-        let room = whole_pixels(self.state - self.left);
+        let room = whole_pixels(self.cells().width());
         let tiles = match self.has_wide_tiles {
             true => OPENING_TILES_WANTED,
             false => TILES_WANTED,
@@ -179,11 +193,11 @@ impl Grid {
             self.left += self.label;
         }
         if has_elections {
-            self.state = self.area.right - if self.is_narrow() { 74.0 } else { 146.0 };
+            self.side_width = if self.is_narrow() { 74.0 } else { 146.0 };
         } else if !has_state {
-            self.state = self.area.right;
+            self.side_width = 0.0;
         }
-        let room = self.state - self.left;
+        let room = self.cells().width();
         let square = (self.rows_height / count_as_f64(self.rows.max(1))).max(32.0);
         let readable = 9.0 + 5.0 * f64::from(highest.ilog10().max(1));
         self.slot = (room / count_as_f64(wanted)).min(square).max(readable);
@@ -193,11 +207,11 @@ impl Grid {
 
     /// A narrow grid without a state and without the lines below the rows.
     pub(crate) fn bare(area: Rect, rows: usize) -> Self {
-        let (grid, state) = (Self::new(area, rows), area.right);
+        let grid = Self::new(area, rows);
         let top = area.top + grid.font * 1.6;
         Self {
             top,
-            state,
+            side_width: 0.0,
             rows_height: (area.bottom - top).min(ROW_PITCH_MAX * count_as_f64(rows)),
             ..grid
         }

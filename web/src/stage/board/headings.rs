@@ -36,8 +36,8 @@ pub(super) fn draw(layer: &Element, geometry: &Geometry) -> Element {
                 "end",
             );
         }
-    } else if grid.state < grid.area.right {
-        let at = Point::new(grid.state + 6.0, y);
+    } else if grid.has_side() {
+        let at = Point::new(grid.side().left + 6.0, y);
         add_text(layer, "heading", at, size, &texts::STATE);
     }
     let moving = add(layer, "g", "");
@@ -49,7 +49,7 @@ pub(super) fn draw(layer: &Element, geometry: &Geometry) -> Element {
         taken: vec![
             (f64::MIN, grid.area.left + width(&texts::LOG, size)),
             (
-                grid.state + if grid.state < grid.area.right { 0.0 } else { 4.0 },
+                grid.cells().right + if grid.has_side() { 0.0 } else { 4.0 },
                 f64::MAX,
             ),
         ],
@@ -92,7 +92,7 @@ impl Line<'_> {
         let mut x = f64::midpoint(left, right);
         if column.kind != Kind::Term {
             x = x
-                .min(self.geometry.grid.state - half)
+                .min(self.geometry.grid.cells().right - half)
                 .max(self.geometry.grid.left - 4.0 + half);
         }
         let fits = !self

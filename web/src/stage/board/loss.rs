@@ -49,7 +49,7 @@ pub(super) fn label(geometry: &Geometry, note: &Note) -> Option<(Rect, f64)> {
     }
     let in_the_way = rows().filter(|row| row.top < near.y + half_height && near.y - half_height < row.bottom);
     let left = (in_the_way.chain(outlined)).fold(logs.left, |left, taken| left.max(taken.right)) + MARGIN;
-    let fitted = font.min((grid.state - left) / ems);
+    let fitted = font.min((grid.cells().right - left) / ems);
     let (Point { x, y }, font) = if fitted >= grid.font * FONT_SCALE_MIN {
         (Point::new(left + fitted * ems / 2.0, near.y), fitted)
     } else {

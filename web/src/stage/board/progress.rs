@@ -89,7 +89,7 @@ pub(super) fn needs_key(geometry: &Geometry) -> bool {
 fn marks((matched, next): (u64, u64), geometry: &Geometry) -> Vec<(&'static str, String, Mark)> {
     let grid = &geometry.grid;
     let column = |index: u64| {
-        let beyond = if index == 0 { grid.left } else { grid.state };
+        let beyond = if index == 0 { grid.left } else { grid.cells().right };
         geometry
             .column(index)
             .map_or((beyond, beyond), |column| geometry.span(column))

@@ -129,7 +129,8 @@ fn draw_note(
         (geometry.filled(*node).right <= framed.right).then_some(())?;
         let left = framed.right + 12.0;
         let room = Rect::new(left, row.top, left + width(&note.text, font), row.bottom);
-        (room.right <= geometry.grid.state && !taken.iter().any(|other| other.overlaps(room))).then_some(room)
+        (room.right <= geometry.grid.cells().right && !taken.iter().any(|other| other.overlaps(room)))
+            .then_some(room)
     });
     let off_centre = |room: &Rect| (room.centre().y - framed.centre().y).abs();
     let Some(room) = beside.min_by(|a, b| off_centre(a).total_cmp(&off_centre(b))) else {
