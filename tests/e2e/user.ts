@@ -4,16 +4,19 @@ import type { Locator, Page } from "@playwright/test";
 import { arrowToOption, dragSlider, expect, MENU, tripleClick, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
-/** The page's commands by name, from crates/raft-lab/src/command/table.rs. */
-export const COMMANDS = new Map(
-  readFileSync(new URL("../../crates/raft-lab/src/command/table.rs", import.meta.url), "utf8")
-    .split(/^\s*entry\(/m)
-    .slice(1)
-    .map((entry) => {
-      const [, name, key, label] = /"([^"]+)", &\[(?:"([^"]+)")?[^]*?Text::\w+\(\s*"([^"]+)"/.exec(entry)!;
-      return [name!, { key: key?.replace("Ctrl", "Control"), label: label! }];
-    }),
-);
+const rows = (file: string, start: RegExp) => readFileSync(new URL(`../../crates/${file}`, import.meta.url), "utf8").split(start).slice(1);
+
+/** The page's commands by name, from the tables of commands and of presets. */
+export const COMMANDS = new Map<string, { key?: string; label: string }>([
+  ...rows("raft-lab/src/command/table.rs", /^\s*entry\(/m).map((entry) => {
+    const [, name, key, label] = /"([^"]+)", &\[(?:"([^"]+)")?[^]*?Text::\w+\(\s*"([^"]+)"/.exec(entry)!;
+    return [name!, { key: key?.replace("Ctrl", "Control"), label: label! }] as const;
+  }),
+  ...rows("raft-narration/src/conditions/presets/table.rs", /^\s*command: /m).map((preset) => {
+    const [, name, label] = /"([^"]+)"[^]*?label: Text::\w+\(\s*"([^"]+)"/.exec(preset)!;
+    return [name!, { label: label! }] as const;
+  }),
+]);
 
 /** Controls without `data-command` or `data-field`. */
 const SELECTORS: Record<string, string> = {

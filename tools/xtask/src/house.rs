@@ -44,7 +44,9 @@ impl Source {
     fn has_texts(&self) -> bool {
         self.page_path().is_some_and(|path| {
             let is_module = path.ends_with("texts.rs") || path.contains("texts/");
-            is_module || path.starts_with("i18n/") || path == "command/table.rs"
+            is_module
+                || path.starts_with("i18n/")
+                || ["command/table.rs", "conditions/presets/table.rs"].contains(&path)
         })
     }
 }

@@ -140,6 +140,7 @@ mod tests {
     use super::*;
     use crate::actions::control::choose_preset;
     use crate::command::Command;
+    use crate::narration::tests::preset_named;
     use crate::playback::clock::Speed;
     use raft_narration::conditions::presets::Preset;
     use raft_sim::{Instant, Settings};
@@ -300,7 +301,7 @@ mod tests {
 
     #[test]
     fn added_node_votes_under_the_conditions_of_the_others() {
-        for (nodes, preset) in [(1, Preset::Lan), (5, Preset::Wan)] {
+        for (nodes, preset) in [(1, preset_named("LAN")), (5, preset_named("WAN"))] {
             let mut lab = with_leader(nodes);
             choose_preset(&mut lab, preset);
             lab.advance_to(Instant(6_000_000));

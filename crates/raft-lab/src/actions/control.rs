@@ -1,13 +1,13 @@
 //! Controls for the conditions of the whole cluster: presets, disks and timers.
 
 use crate::Lab;
-use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::presets::{PRESETS, Preset};
 use raft_narration::conditions::{texts, usual_timing};
 use raft_sim::{Action, Cluster, DiskSettings, Micros, NodeId, Observed, Role, Running, Timing};
 
 /// Applies a preset to all links, disks and timeouts. Settings that already match the preset stay as they
 /// are.
-pub(crate) fn choose_preset(lab: &mut Lab, preset: Preset) {
+pub(crate) fn choose_preset(lab: &mut Lab, preset: &Preset) {
     let before = timeouts(lab.cluster());
     if lab.act_together(preset.actions(lab.cluster())) {
         let after = timeouts(lab.cluster());
@@ -59,8 +59,8 @@ pub fn set_timings(lab: &mut Lab, timing: Timing) {
 /// the timing of the run's settings or of a preset, whichever has the heartbeat interval of node 1.
 fn base_timing(cluster: &Cluster) -> Timing {
     let current = cluster.timing_of(NodeId(1));
-    let presets = Preset::ALL
-        .into_iter()
+    let presets = PRESETS
+        .iter()
         .filter_map(|preset| preset.conditions(cluster.settings()).timing);
     let usual = usual_timing(cluster);
     let mut known = [usual].into_iter().chain(presets);

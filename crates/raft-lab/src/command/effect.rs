@@ -1,7 +1,9 @@
 //! Runs a command on the lab.
 
+use crate::actions::control::choose_preset;
 use crate::command::{Command, Facts};
 use crate::{Lab, Selection};
+use raft_narration::conditions::presets::Preset;
 use raft_sim::{Action, MessageId, NodeId};
 
 /// What a command does.
@@ -15,6 +17,7 @@ pub(super) enum Effect {
     OnNode(fn(&mut Lab, NodeId)),
     NodeAction(fn(NodeId) -> Action),
     MessageAction(fn(MessageId) -> Action),
+    Preset(&'static Preset),
     /// Needs more than the lab, such as a dialog, a file or the browser's storage. The shell runs it.
     Page,
 }
@@ -58,6 +61,7 @@ impl Command {
             }
             Effect::NodeAction(action) => lab.act_all(node.map(action)),
             Effect::MessageAction(action) => lab.act_all(lab.message().map(action)),
+            Effect::Preset(preset) => choose_preset(lab, preset),
             Effect::Page => return false,
         }
         true

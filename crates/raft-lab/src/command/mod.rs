@@ -8,6 +8,7 @@ mod docs;
 mod effect;
 mod facts;
 mod member;
+mod presets;
 mod real;
 mod row;
 pub mod search;
@@ -31,7 +32,7 @@ use raft_narration::i18n::{self, Text};
 use raft_sim::{Direction, JumpTo};
 
 /// A command that a person runs with one click or key. The command table describes what each does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command {
     Play,
     Step,
@@ -95,7 +96,7 @@ pub enum Command {
     DelayMessageMore,
     DuplicateMessage,
     /// Apply this preset to the network, the disks and the timeouts.
-    Preset(Preset),
+    Preset(&'static Preset),
     SpreadTimers,
     AlignTimers,
     DefaultTimers,

@@ -16,7 +16,7 @@ pub struct Entry {
     pub keys: &'static [&'static str],
     /// Returns the label and the help. They are not stored in the table, so that the page can load the texts of most
     /// commands after its start.
-    pub words: fn() -> (Text, Text),
+    words: fn() -> (Text, Text),
     /// Returns `true` if the command makes sense in the current state. A challenge may still forbid it.
     pub possible: fn(&Facts) -> bool,
     /// Explains why the command is not possible, unless that is obvious.
@@ -60,11 +60,18 @@ pub(super) const fn entry(
 
 impl Entry {
     pub fn label(&self) -> Text {
-        (self.words)().0
+        self.words().0
     }
 
     pub fn help(&self) -> Text {
-        (self.words)().1
+        self.words().1
+    }
+
+    fn words(&self) -> (Text, Text) {
+        match self.command {
+            Command::Preset(preset) => (preset.label, preset.help),
+            _ => (self.words)(),
+        }
     }
 
     pub(super) const fn when(self, possible: fn(&Facts) -> bool) -> Self {

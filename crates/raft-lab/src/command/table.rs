@@ -5,13 +5,13 @@
 use crate::actions::member::{change_member, change_members, hand_over};
 use crate::actions::{client, cluster, control, replay, variant};
 use crate::command::effect::Effect::{Change, MessageAction, NodeAction, OnNode, Page, View};
+use crate::command::presets::{self, PRESET};
 use crate::command::real::Requirement;
 use crate::command::row::entry;
 use crate::command::{Command, Entry, Facts, Group, disabled, member};
 use crate::scenes::Scene;
 use crate::{Lab, texts};
 use raft_lessons::Kind;
-use raft_narration::conditions::presets::Preset;
 use raft_narration::conditions::rule::Rule;
 use raft_narration::conditions::variant::Variant;
 use raft_narration::i18n::Text;
@@ -37,8 +37,10 @@ fn zoom_by(lab: &mut Lab, times: f64) {
 }
 
 /// All commands by group, in the order of the help.
+pub const TABLE: &[Entry] = &presets::expand::<{ ROWS.len() + presets::MORE_ROWS }>(ROWS);
+
 #[rustfmt::skip]
-pub const TABLE: &[Entry] = &[
+const ROWS: &[Entry] = &[
     // ---- time ----
     entry(Command::Play, Group::Time, "play", &[" "],
         || (Text::new("Play", "Abspielen"),
@@ -385,26 +387,7 @@ pub const TABLE: &[Entry] = &[
         Change(cluster::repair_all)).acts(&[Kind::Stop, Kind::Cut]).not_in_challenges().needs(Requirement::Simulation)
         .when(|facts| (facts.has_faulty_node || facts.cut) && !facts.in_lesson)
         .otherwise(|facts| (!facts.in_lesson).then(|| texts::NOTHING_TO_REPAIR.into())),
-    entry(Command::Preset(Preset::Normal), Group::Cluster, "preset-normal", &[],
-        || (Text::new("Normal conditions", "Bedingungen: normal"),
-            Text::new("Give all links, disks and timeouts their original values again.", "Gibt allen Verbindungen, Platten und Timeouts wieder ihre ursprünglichen Werte.")),
-        Change(|lab| control::choose_preset(lab, Preset::Normal))).acts(&[Kind::Settings]),
-    entry(Command::Preset(Preset::Lan), Group::Cluster, "preset-lan", &[],
-        || (Text::new("LAN conditions", "Bedingungen: LAN"),
-            Text::new("Make all links and disks fast, as in one data center.", "Macht alle Verbindungen und Platten schnell, wie in einem Rechenzentrum.")),
-        Change(|lab| control::choose_preset(lab, Preset::Lan))).acts(&[Kind::Settings]),
-    entry(Command::Preset(Preset::Wan), Group::Cluster, "preset-wan", &[],
-        || (Text::new("WAN conditions", "Bedingungen: WAN"),
-            Text::new("Make all links slow, as between continents, and timeouts longer.", "Macht alle Verbindungen langsam, wie zwischen Kontinenten, und die Timeouts länger.")),
-        Change(|lab| control::choose_preset(lab, Preset::Wan))).acts(&[Kind::Settings]),
-    entry(Command::Preset(Preset::Flaky), Group::Cluster, "preset-flaky", &[],
-        || (Text::new("Flaky conditions", "Bedingungen: instabil"),
-            Text::new("Make every link lose and duplicate messages.", "Lässt jede Verbindung Nachrichten verlieren und duplizieren.")),
-        Change(|lab| control::choose_preset(lab, Preset::Flaky))).acts(&[Kind::Settings]),
-    entry(Command::Preset(Preset::Hostile), Group::Cluster, "preset-hostile", &[],
-        || (Text::new("Hostile conditions", "Bedingungen: extrem"),
-            Text::new("Make all links slow, irregular and lossy, and timeouts longer.", "Verlängert die Timeouts und macht alle Verbindungen langsam, unregelmäßig und verlustreich.")),
-        Change(|lab| control::choose_preset(lab, Preset::Hostile))).acts(&[Kind::Settings]),
+    PRESET,
     entry(Command::SpreadTimers, Group::Cluster, "spread-timers", &[],
         || (Text::new("Spread timers", "Timer streuen"),
             Text::new("Give each node a different election timeout, so that one node starts an election alone.", "Gibt jedem Knoten ein anderes Wahl-Timeout, damit einer allein eine Wahl startet.")),

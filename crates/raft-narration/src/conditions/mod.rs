@@ -189,7 +189,7 @@ pub const fn sets_conditions(action: &Action) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::conditions::presets::Preset;
+    use crate::conditions::presets::{PRESETS, Preset};
     use raft_sim::{ClockSettings, LinkSettings, Settings};
 
     fn cluster(nodes: u32) -> Cluster {
@@ -207,7 +207,7 @@ mod tests {
         cluster
     }
 
-    fn under(preset: Preset) -> Cluster {
+    fn under(preset: &Preset) -> Cluster {
         let cluster = cluster(5);
         let actions = preset.actions(&cluster);
         done(cluster, actions)
@@ -215,7 +215,7 @@ mod tests {
 
     #[test]
     fn network_preset_is_copied_to_clusters_of_other_sizes() {
-        for preset in Preset::ALL {
+        for preset in PRESETS {
             for nodes in [3, 5, 7] {
                 let to = cluster(nodes);
                 let actions = copy_actions(&under(preset), &to);

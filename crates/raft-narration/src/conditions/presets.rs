@@ -1,20 +1,23 @@
 //! Presets for links, disks and timeouts, and the actions that apply them to a cluster.
 
-use crate::conditions::usual_timing;
-use raft_sim::{Action, Cluster, DiskSettings, LinkSettings, Micros, Observed, Settings, Timing};
+mod table;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Preset {
-    /// The conditions in the settings of the run.
-    Normal,
-    /// Machines in one room.
-    Lan,
-    /// Machines on several continents.
-    Wan,
-    /// A network that loses and duplicates messages.
-    Flaky,
-    /// Slow links and disks with varying delays, and many lost messages.
-    Hostile,
+use crate::conditions::usual_timing;
+use crate::i18n::Text;
+use raft_sim::{Action, Cluster, DiskSettings, LinkSettings, Observed, Settings, Timing};
+pub use table::PRESETS;
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct Preset {
+    /// The name of its command, which tests and other pages use.
+    pub command: &'static str,
+    /// On its button, and in sentences.
+    pub name: Text,
+    /// In the search, with `help` below it.
+    pub label: Text,
+    pub help: Text,
+    /// `None` for the conditions in the settings of the run.
+    conditions: Option<Conditions>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,69 +28,31 @@ pub struct Conditions {
     pub timing: Option<Timing>,
 }
 
-/// Link and disk times are in microseconds, `timing` in milliseconds.
-const fn conditions(
-    [latency, link_jitter, loss_percent, duplicate_percent]: [u32; 4],
-    [flush, disk_jitter]: [u64; 2],
-    timing: Option<[u64; 3]>,
-) -> Conditions {
-    Conditions {
-        link: LinkSettings {
-            latency: Micros(latency as u64),
-            jitter: Micros(link_jitter as u64),
-            loss_per_million: loss_percent * 10_000,
-            duplicate_per_million: duplicate_percent * 10_000,
-        },
-        disk: DiskSettings {
-            flush: Micros(flush),
-            jitter: Micros(disk_jitter),
-        },
-        timing: match timing {
-            Some([min, max, heartbeat]) => Some(Timing {
-                election_timeout_min: Micros::from_millis(min),
-                election_timeout_max: Micros::from_millis(max),
-                heartbeat_interval: Micros::from_millis(heartbeat),
-            }),
-            None => None,
-        },
-    }
-}
-
 impl Preset {
-    /// `Normal`, and then the others from the mildest to the harshest.
-    pub const ALL: [Self; 5] = [Self::Normal, Self::Lan, Self::Wan, Self::Flaky, Self::Hostile];
-
     /// Returns the conditions of this preset in a run with these settings.
-    pub const fn conditions(self, settings: &Settings) -> Conditions {
-        match self {
-            Self::Normal => Conditions {
-                link: settings.link,
-                disk: settings.disk,
-                timing: None,
-            },
-            Self::Lan => conditions([1_000, 300, 0, 0], [1_000, 300], None),
-            // A candidate gets a vote after a round trip of 160 ms, but the default election timeout can be
-            // as short as 150 ms. This preset therefore has longer timeouts.
-            Self::Wan => conditions([80_000, 10_000, 1, 0], [4_000, 1_000], Some([1_000, 2_000, 250])),
-            Self::Flaky => conditions([20_000, 15_000, 10, 3], [5_000, 4_000], None),
-            Self::Hostile => conditions(
-                [60_000, 55_000, 25, 10],
-                [20_000, 18_000],
-                Some([800, 1_600, 100]),
-            ),
-        }
+    pub fn conditions(&self, settings: &Settings) -> Conditions {
+        self.conditions.unwrap_or(Conditions {
+            link: settings.link,
+            disk: settings.disk,
+            timing: None,
+        })
     }
 
     /// Returns the preset that matches the current links, disks and timeouts of a cluster, or `None` if no
     /// preset does.
-    pub fn of(cluster: &Cluster) -> Option<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|preset| preset.actions(cluster).is_empty())
+    pub fn of(cluster: &Cluster) -> Option<&'static Self> {
+        PRESETS.iter().find(|preset| preset.actions(cluster).is_empty())
+    }
+
+    /// Returns the preset with these links. A run stores only a preset's actions, and the first of them sets the links.
+    pub(crate) fn with_links(link: LinkSettings, settings: &Settings) -> Option<&'static Self> {
+        PRESETS
+            .iter()
+            .find(|preset| preset.conditions(settings).link == link)
     }
 
     /// Returns the actions that apply the preset, without those that would change nothing.
-    pub fn actions(self, cluster: &Cluster) -> Vec<Action> {
+    pub fn actions(&self, cluster: &Cluster) -> Vec<Action> {
         let Conditions { link, disk, timing } = self.conditions(cluster.settings());
         let timing = timing.unwrap_or_else(|| usual_timing(cluster));
         let mut actions = Vec::new();
@@ -110,9 +75,9 @@ impl Preset {
 mod tests {
     use super::*;
     use crate::conditions::default_run;
-    use raft_sim::Instant;
+    use raft_sim::{Instant, Micros};
 
-    fn under(preset: Preset, seed: u64) -> Cluster {
+    fn under(preset: &Preset, seed: u64) -> Cluster {
         let mut cluster = Cluster::new(Settings::plain(), seed).unwrap();
         for action in preset.actions(&cluster) {
             cluster.act(action).unwrap();
@@ -122,17 +87,21 @@ mod tests {
 
     #[test]
     fn every_network_preset_is_recognised_after_it_is_applied() {
-        for preset in Preset::ALL {
+        for preset in PRESETS {
             assert_eq!(Preset::of(&under(preset, 1)), Some(preset));
+            for settings in [Settings::plain(), default_run::settings()] {
+                let told = Preset::with_links(preset.conditions(&settings).link, &settings);
+                assert_eq!(told, Some(preset), "the story tells presets apart by their links");
+            }
         }
     }
 
     #[test]
     fn normal_preset_leads_back_from_every_other() {
         for settings in [Settings::plain(), default_run::settings()] {
-            for other in &Preset::ALL[1..] {
+            for other in &PRESETS[1..] {
                 let mut cluster = Cluster::new(settings.clone(), 1).unwrap();
-                for preset in [*other, Preset::Normal] {
+                for preset in [other, &PRESETS[0]] {
                     for action in preset.actions(&cluster) {
                         cluster.act(action).unwrap();
                     }
@@ -148,25 +117,26 @@ mod tests {
     }
 
     /// The time within which a cluster of five nodes elects its first leader.
-    const fn elects_within(preset: Preset) -> Micros {
-        Micros::from_millis(match preset {
-            Preset::Lan => 1_000,
-            Preset::Normal | Preset::Flaky => 3_000,
-            Preset::Wan => 5_000,
-            Preset::Hostile => 15_000,
+    fn elects_within(preset: &Preset) -> Micros {
+        Micros::from_millis(match preset.command {
+            "preset-lan" => 1_000,
+            "preset-normal" | "preset-flaky" => 3_000,
+            "preset-wan" => 5_000,
+            _ => 15_000,
         })
     }
 
     #[test]
     fn cluster_with_any_network_preset_elects_a_leader_in_time() {
-        for preset in Preset::ALL {
+        for preset in PRESETS {
             let within = elects_within(preset);
             for seed in 0..20 {
                 let mut cluster = under(preset, seed);
                 while cluster.leader().is_none() {
                     assert!(
                         cluster.step() && cluster.now() <= Instant(within.0),
-                        "{preset:?}, seed {seed}"
+                        "{}, seed {seed}",
+                        preset.command
                     );
                 }
             }
@@ -176,11 +146,15 @@ mod tests {
     /// Shows why the preset for distant machines also changes the timeouts.
     #[test]
     fn default_timeouts_are_too_short_for_distant_machines() {
-        let link = Preset::Wan.conditions(&Settings::plain()).link;
+        let wan = PRESETS
+            .iter()
+            .find(|preset| preset.command == "preset-wan")
+            .unwrap();
+        let link = wan.conditions(&Settings::plain()).link;
         let late = (0..20).filter(|seed| {
             let mut cluster = Cluster::new(Settings::plain(), *seed).unwrap();
             cluster.act(Action::SetAllLinks { settings: link }).unwrap();
-            cluster.run_until(Instant(elects_within(Preset::Wan).0));
+            cluster.run_until(Instant(elects_within(wan).0));
             cluster.leader().is_none()
         });
         assert!(late.count() > 0);

@@ -7,19 +7,9 @@ use crate::format::span;
 use crate::i18n::Text;
 use raft_sim::{Cluster, Micros, NodeId, say};
 
-pub const fn preset(preset: Preset) -> Text {
-    match preset {
-        Preset::Normal => Text::same("Normal"),
-        Preset::Lan => Text::new("LAN", "LAN"),
-        Preset::Wan => Text::new("WAN", "WAN"),
-        Preset::Flaky => Text::new("Flaky", "Instabil"),
-        Preset::Hostile => Text::new("Hostile", "Extrem"),
-    }
-}
-
 /// `timeouts` contains the old and the new range of election timeouts, if the preset changes it.
-pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> String {
-    let name = preset(chosen);
+pub fn preset_chosen(chosen: &Preset, timeouts: Option<[[Micros; 2]; 2]>) -> String {
+    let name = chosen.name;
     let Some(timeouts) = timeouts else {
         return say!(
             "{name} conditions apply to all links and disks from this moment on.",

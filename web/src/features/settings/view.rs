@@ -12,7 +12,7 @@ use crate::ui::widgets::{Slider, Switch, fold, input};
 use raft_lab::command::{Command, Facts};
 use raft_lab::visit::start::parse_seed;
 use raft_lessons::Kind;
-use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::presets::{PRESETS, Preset};
 use raft_narration::conditions::rule::Rule;
 use raft_narration::conditions::texts as lab_texts;
 use raft_narration::conditions::variant::Variant;
@@ -41,7 +41,7 @@ pub struct SettingsProps {
     pub slowest_disk: Option<Micros>,
     pub timing: Timing,
     /// The preset that matches the current conditions, if there is one.
-    pub preset: Option<Preset>,
+    pub preset: Option<&'static Preset>,
     pub facts: Facts,
     pub theme: Theme,
     /// True if single letters work as keyboard shortcuts.
@@ -123,19 +123,19 @@ fn size(props: &SettingsProps) -> Html {
 
 /// The presets and the election timeouts.
 fn conditions(props: &SettingsProps) -> Html {
-    let preset = |preset: Preset| {
+    let preset = |preset: &'static Preset| {
         let command = Command::Preset(preset);
         html! {
             <button type="button" class="button" data-command={command.name()} title={command.entry().help().now()}
                     aria-pressed={if props.preset == Some(preset) { "true" } else { "false" }}
-                    onclick={props.oncommand.reform(move |_: MouseEvent| command)}>{ lab_texts::preset(preset).now() }</button>
+                    onclick={props.oncommand.reform(move |_: MouseEvent| command)}>{ preset.name.now() }</button>
         }
     };
     html! {
         <>
             <div class="setting" role="group" aria-label={words::NETWORK.now()}>
                 <span class="slider-label">{ words::NETWORK.now() }{ ": " }{ words::link_summary(props.link) }</span>
-                <span class="presets">{ for Preset::ALL.map(preset) }</span>
+                <span class="presets">{ for PRESETS.iter().map(preset) }</span>
             </div>
             <TimingSettingsForm names={[Some("timeout-min"), Some("timeout-max"), None]} timing={props.timing}
                                 onchange={props.send.reform(Msg::Timings)} />

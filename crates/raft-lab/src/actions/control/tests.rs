@@ -4,6 +4,7 @@ use super::*;
 use crate::actions::replay::{replay_with, what_if};
 use crate::actions::scene::{SCENE_SPEED_MAX, leave_scene, play_scene};
 use crate::narration::notices::Offer;
+use crate::narration::tests::preset_named;
 use crate::playback::clock::Speed;
 use crate::scenes::Scene;
 use raft_narration::conditions::rule::Rule;
@@ -69,21 +70,21 @@ fn new_timeouts_are_announced_and_apply_at_once() {
     };
     let leader = lab.cluster().leader().unwrap();
     let follower = lab.cluster().node_ids().find(|node| *node != leader).unwrap();
-    choose_preset(&mut lab, Preset::Wan);
+    choose_preset(&mut lab, preset_named("WAN"));
     let text = lab.notice().unwrap().text.clone();
     let expected = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
     assert!(text.contains(expected), "{text}");
-    choose_preset(&mut lab, Preset::Flaky);
+    choose_preset(&mut lab, preset_named("Flaky"));
     let text = lab.notice().unwrap().text.clone();
     assert!(
         text.contains("150 ms\u{a0}\u{2013} 300 ms, previously 1000 ms"),
         "{text}"
     );
-    choose_preset(&mut lab, Preset::Lan);
+    choose_preset(&mut lab, preset_named("LAN"));
     let text = lab.notice().unwrap().text.clone();
     assert!(!text.contains("before"), "no other timeouts: {text}");
     let usual = lab.cluster().settings().timing();
-    let distant = Preset::Wan.conditions(lab.cluster().settings());
+    let distant = preset_named("WAN").conditions(lab.cluster().settings());
     set_timings(
         &mut lab,
         Timing {
@@ -107,12 +108,12 @@ fn aligned_timers_expire_simultaneously_if_there_is_no_leader() {
 #[test]
 fn network_preset_that_is_chosen_twice_is_recorded_once() {
     let mut lab = after(500);
-    choose_preset(&mut lab, Preset::Wan);
+    choose_preset(&mut lab, preset_named("WAN"));
     let done = lab.recording().actions.len();
     assert_eq!(done, 11);
-    choose_preset(&mut lab, Preset::Wan);
+    choose_preset(&mut lab, preset_named("WAN"));
     assert_eq!(lab.recording().actions.len(), done);
-    choose_preset(&mut lab, Preset::Lan);
+    choose_preset(&mut lab, preset_named("LAN"));
     assert!(
         !lab.facts().custom_timeouts,
         "what the first one changed is taken back"
@@ -146,7 +147,7 @@ fn replay_with_a_changed_raft_rule_omits_impossible_actions() {
 #[test]
 fn toggling_a_raft_rule_twice_returns_to_the_same_run() {
     let mut lab = after(1_000);
-    choose_preset(&mut lab, Preset::Wan);
+    choose_preset(&mut lab, preset_named("WAN"));
     lab.advance_to(Instant(3_000_000));
     lab.seek(Instant(2_000_000));
     lab.play(true);
@@ -160,7 +161,7 @@ fn toggling_a_raft_rule_twice_returns_to_the_same_run() {
         switched(rule, &mut lab);
         assert!(lab.playing());
         assert_eq!(lab.now(), Instant(2_000_000), "{rule:?}");
-        assert_eq!(Preset::of(lab.cluster()), Some(Preset::Wan), "{rule:?}");
+        assert_eq!(Preset::of(lab.cluster()), Some(preset_named("WAN")), "{rule:?}");
         assert_eq!(lab.notice().unwrap().offers[1], Offer::Compare);
         replays(&lab);
         let runs = lab.branches().all().len();
@@ -173,20 +174,20 @@ fn toggling_a_raft_rule_twice_returns_to_the_same_run() {
 #[test]
 fn new_run_keeps_network_conditions_until_they_are_reset() {
     let mut lab = after(1_000);
-    choose_preset(&mut lab, Preset::Wan);
+    choose_preset(&mut lab, preset_named("WAN"));
     lab.advance_to(Instant(2_000_000));
     let settings = Settings {
         nodes: 7,
         ..Settings::plain()
     };
     lab.begin(settings.clone(), 7);
-    assert_eq!(Preset::of(lab.cluster()), Some(Preset::Wan));
+    assert_eq!(Preset::of(lab.cluster()), Some(preset_named("WAN")));
     assert!(lab.notice().unwrap().text.contains("are kept"));
     let runs = lab.branches().all().len();
     // Nothing happened in this run, so the next one replaces it.
     lab.begin(settings, 8);
     assert_eq!(lab.branches().all().len(), runs);
-    assert_eq!(Preset::of(lab.cluster()), Some(Preset::Wan));
+    assert_eq!(Preset::of(lab.cluster()), Some(preset_named("WAN")));
     lab.advance_to(Instant(1_000_000));
     replays(&lab);
     lab.reset();

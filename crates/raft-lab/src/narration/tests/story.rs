@@ -6,8 +6,8 @@ pub(super) mod figure_2;
 pub(crate) mod judge;
 mod outages;
 
+use crate::narration::tests::preset_named;
 use raft_narration::conditions::forced_election;
-use raft_narration::conditions::presets::Preset;
 use raft_narration::conditions::rule::Rule;
 use raft_narration::story::caption::Caption;
 use raft_narration::story::feed::Feed;
@@ -250,7 +250,7 @@ fn outage_that_loses_confirmed_writes_does_not_deny_it() {
 #[test]
 fn retries_on_a_lossy_network_are_told_once() {
     let mut visit = Visit::writing(settings());
-    for action in Preset::Hostile.actions(visit.run.cluster()) {
+    for action in preset_named("Hostile").actions(visit.run.cluster()) {
         visit.act(action, 0);
     }
     visit.play(15_000);
@@ -459,7 +459,7 @@ fn why_of_a_routine_write_leaves_out_the_earlier_ones() {
 #[test]
 fn preset_is_one_row() {
     let mut visit = Visit::idle(Settings::plain());
-    for action in Preset::Wan.actions(visit.run.cluster()) {
+    for action in preset_named("WAN").actions(visit.run.cluster()) {
         visit.act(action, 0);
     }
     assert_eq!(visit.rows().len(), 2, "{:#?}", visit.rows());
@@ -467,7 +467,7 @@ fn preset_is_one_row() {
         "You set the network to WAN. A message takes about 80 ms, and the links lose 1 in 100.",
     ]);
     visit.play(100);
-    for action in Preset::Normal.actions(visit.run.cluster()) {
+    for action in preset_named("Normal").actions(visit.run.cluster()) {
         visit.act(action, 0);
     }
     visit.assert_told(&["You set the network to Normal. A message takes about 20 ms."]);

@@ -37,7 +37,7 @@ pub(super) struct UserAction {
     /// What follows from the latest action in this line.
     consequence: Option<Consequence>,
     is_by_user: bool,
-    preset: Option<Preset>,
+    preset: Option<&'static Preset>,
     /// The usual conditions, as long as the actions of this line only return to them.
     returns_to: Option<UsualConditions>,
     /// The disk with which the run has begun.
@@ -276,8 +276,7 @@ impl UserAction {
         self.returns_to = Some(UsualConditions::of(settings)).filter(|usual| usual.are_set_by(&self.action));
         self.usual_disk = settings.disk;
         if let Action::SetAllLinks { settings: link } = self.action {
-            let has_links = |preset: &Preset| preset.conditions(settings).link == link;
-            self.preset = Preset::ALL.into_iter().find(has_links);
+            self.preset = Preset::with_links(link, settings);
         }
         self
     }

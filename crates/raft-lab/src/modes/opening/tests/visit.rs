@@ -11,7 +11,7 @@ use crate::modes::faults::Undo;
 use crate::narration::tests::story::judge::facts::Facts;
 use crate::narration::tests::story::judge::rows;
 use raft_narration::conditions::default_run;
-use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::presets::PRESETS;
 use raft_narration::conditions::variant::Variant;
 use raft_sim::Settings;
 use raft_sim::raft::random::mix;
@@ -92,7 +92,7 @@ impl Visit {
         let extra = if self.tries_all { self.below(16) } else { u64::MAX };
         let preset = self
             .tries_all
-            .then(|| Preset::ALL[usize::try_from(self.below(4)).unwrap() + 1]);
+            .then(|| &PRESETS[usize::try_from(self.below(PRESETS.len() as u64 - 1)).unwrap() + 1]);
         let (lab, before) = (&mut self.lab, self.audience.actions);
         let facts = Facts(lab.cluster());
         let (leader, stopped) = (lab.cluster().leader(), facts.nodes(|node| !facts.runs(node)));

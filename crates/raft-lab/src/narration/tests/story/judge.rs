@@ -15,6 +15,8 @@ pub(crate) mod state_column;
 pub(crate) mod tally;
 
 use facts::Facts;
+use raft_narration::conditions::presets::PRESETS;
+use raft_narration::i18n::Language;
 use raft_narration::story::caption::Caption;
 use raft_sim::{Cluster, NodeId};
 use regex_lite::Regex;
@@ -199,11 +201,15 @@ fn parse(clause: &str) -> Option<(Claim, Words)> {
 
 /// In a pattern, `N` is a node, `NS` one or more, `#` a number, and `CMD` a command.
 fn compile(pattern: &str) -> Regex {
-    let gap = Regex::new(r"\b(NS|N|CMD)\b|#|\(").unwrap();
+    let gap = Regex::new(r"\b(NS|N|CMD|PRESET)\b|#|\(").unwrap();
     let pattern = gap.replace_all(pattern, |found: &regex_lite::Captures| match &found[0] {
         "N" => "([A-K])".to_owned(),
         "NS" => "([A-K](?:(?:, | and )[A-K])*)".to_owned(),
         "CMD" => r"(\w+[=+]\d+|\w+:\d+→\d+|del \w+)".to_owned(),
+        "PRESET" => {
+            let names = PRESETS.iter().map(|preset| preset.name.of(Language::English));
+            format!("(?:{})", Vec::from_iter(names).join("|"))
+        }
         "#" => format!(r"(\d+|(?i:{}))", NUMBERS.join("|")),
         _ => "(?:".to_owned(),
     });

@@ -277,8 +277,8 @@ pub(super) fn with_restarts(nodes: &[NodeId], is_by_user: bool) -> String {
     }
 }
 
-pub(super) fn preset(preset: Preset, link: raft_sim::LinkSettings) -> (String, String) {
-    let name = crate::conditions::texts::preset(preset);
+pub(super) fn preset(preset: &Preset, link: raft_sim::LinkSettings) -> (String, String) {
+    let name = preset.name;
     let latency = span(link.latency);
     let why = match link.loss_per_million / 10_000 {
         0 => say!(

@@ -2,7 +2,7 @@
 
 use super::Kind::{Cause, Effect, Leader, Plain, Trouble};
 use super::{Case, Claim};
-use raft_narration::conditions::presets::Preset;
+use raft_narration::conditions::presets::PRESETS;
 use raft_narration::conditions::rule::current_settings;
 use raft_narration::conditions::sets_conditions;
 use raft_narration::story::caption::STAND_MIN;
@@ -276,7 +276,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "Nodes ask before they start an election", |c| current_settings(c.facts.0).pre_vote),
     (Plain, "A leader without a majority stays|Nodes vote even while they hear a leader", |c| !current_settings(c.facts.0).check_quorum),
     (Plain, "A leader without a majority steps down", |c| current_settings(c.facts.0).check_quorum),
-    (Plain, "You set the network to (Normal|LAN|WAN|Flaky|Hostile)", |c| Preset::ALL.into_iter().any(|preset| c.facts.0.links().all(|link| link.settings == preset.conditions(c.facts.0.settings()).link))),
+    (Plain, "You set the network to PRESET", |c| PRESETS.iter().any(|preset| c.facts.0.links().all(|link| link.settings == preset.conditions(c.facts.0.settings()).link))),
     (Effect, r"A message takes about #.ms(, and the links lose # in 100)?", |c| c.facts.0.links().all(|link| {
         let lost = c.words.numbers.get(1).copied().unwrap_or(0);
         link.settings.latency.0 == 1_000 * c.number(0) && u64::from(link.settings.loss_per_million) == 10_000 * lost
