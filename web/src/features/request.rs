@@ -73,8 +73,7 @@ pub enum Request {
     OpenSaved(Box<raft_sim::Saved>),
     /// Go to a hit of the search.
     LookUp(Route),
-    /// The lab has changed, but not its run.
-    SaveLab,
+    MomentsChanged,
     OpenIncident(Vec<u8>),
     OpenTrace(Rc<Trace>),
     /// Copy a link to the run on the stage, whatever else is in sight.

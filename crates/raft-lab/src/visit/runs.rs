@@ -82,6 +82,14 @@ impl Runs {
         self.autosave.changed(lab);
     }
 
+    /// Must be called when the user has changed the run's moments. Keeping one takes a lesson's step into the lab.
+    pub fn moments_changed(&mut self, lab: &mut Lab) {
+        match self.has_looked {
+            true => self.changed(lab),
+            false => self.autosave.changed(lab),
+        }
+    }
+
     pub(super) fn unlink(&mut self, lab: &mut Lab) {
         if self.link.take().is_some() {
             lab.change(|parts, _| parts.history.set_note(String::new()));

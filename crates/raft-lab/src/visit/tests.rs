@@ -482,3 +482,21 @@ fn command_that_is_retried_through_a_failover_is_applied_once_at_every_address()
         assert!(!cluster.is_writing(), "{query}");
     }
 }
+
+#[test]
+fn moment_kept_at_a_lessons_step_leaves_the_users_run_among_the_recent_ones() {
+    let mut tab = Tab::open("", "lab");
+    tab.change(|visit| {
+        visit.lab.act(Action::Stop { node: NodeId(5) });
+        visit.runs.changed(&mut visit.lab);
+    });
+    tab.type_address("tour/repair/refuse");
+    tab.change(Visit::open_step);
+    tab.change(|visit| {
+        assert!(visit.lab.keep_moment());
+        visit.runs.moments_changed(&mut visit.lab);
+    });
+    tab.reload();
+    assert_eq!(tab.visit.lab.history().moments().len(), 1);
+    assert_eq!(tab.visit.runs.autosave.recent().len(), 2);
+}

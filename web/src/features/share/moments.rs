@@ -36,11 +36,11 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
         Annotation::Note(note) => lab.change(|parts, _| parts.history.set_note(note)),
         Annotation::SetText(number, says) => {
             lab.change(|parts, _| parts.history.set_moment_text(number, &says));
-            return Request::SaveLab.into();
+            return Request::MomentsChanged.into();
         }
         Annotation::KeepMoment if lab.keep_moment() => {
             let confirmation = words::moment_saved(lab.history().moments().len());
-            return Reply::from(Request::SaveLab).and(Request::Confirm(confirmation));
+            return Reply::from(Request::MomentsChanged).and(Request::Confirm(confirmation));
         }
         Annotation::KeepMoment if lab.history().keeps_moments() => {
             return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
