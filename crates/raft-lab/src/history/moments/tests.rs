@@ -131,3 +131,13 @@ fn moments_are_shown_only_in_their_own_run_which_is_kept_for_them() {
     assert!(leave_scene(&mut lab, &showing));
     assert_eq!(lab.history().moments().len(), 1);
 }
+
+#[test]
+fn scene_with_a_moment_stays_as_a_branch() {
+    let mut lab = lab(1);
+    lab.act(Action::Stop { node: NodeId(1) });
+    let (showing, _) = play_scene(&mut lab, Scene::StopLeader, None).unwrap();
+    assert!(lab.keep_moment() && leave_scene(&mut lab, &showing));
+    lab.switch_back();
+    assert_eq!(lab.history().moments().len(), 1);
+}
