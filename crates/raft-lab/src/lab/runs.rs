@@ -177,6 +177,11 @@ impl Lab {
 
     /// Saves the current moment for a lesson, with its caption. Returns `false` if it cannot be saved.
     pub fn keep_moment(&mut self) -> bool {
+        // A lesson's run is dropped when the lesson closes.
+        if self.is_in_lesson() {
+            self.offer(texts::MOMENTS_NEED_LAB, &[Offer::OpenInLab]);
+            return false;
+        }
         let caption = self.caption();
         self.keep_looked_at_run();
         self.change(|parts, _| parts.history.keep_moment(&caption.says))

@@ -81,3 +81,8 @@ pub fn solved(moves: u32, par: u32) -> String {
         ),
     }
 }
+
+pub(crate) const MOMENTS_NEED_LAB: Text = Text::new(
+    "To keep moments of this run, open it in the lab first.",
+    "Um Momente dieses Laufs zu merken, nimm ihn zuerst ins Labor mit.",
+);

@@ -500,3 +500,18 @@ fn moment_kept_at_a_lessons_step_leaves_the_users_run_among_the_recent_ones() {
     assert_eq!(tab.visit.lab.history().moments().len(), 1);
     assert_eq!(tab.visit.runs.autosave.recent().len(), 2);
 }
+
+#[test]
+fn lesson_offers_the_lab_instead_of_a_moment_that_it_would_lose() {
+    for address in ["tour/repair/refuse", "logs/1,1/1&watch"] {
+        let lab = &mut Tab::open("", address).visit.lab;
+        assert!(
+            !lab.keep_moment() && lab.history().moments().is_empty(),
+            "{address}"
+        );
+        assert_eq!(
+            lab.notice().unwrap().offers,
+            [crate::narration::notices::Offer::OpenInLab]
+        );
+    }
+}

@@ -42,6 +42,7 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
             let confirmation = words::moment_saved(lab.history().moments().len());
             return Reply::from(Request::MomentsChanged).and(Request::Confirm(confirmation));
         }
+        Annotation::KeepMoment if lab.is_in_lesson() => return Request::CloseOverlay.into(),
         Annotation::KeepMoment if lab.history().keeps_moments() => {
             return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
         }
