@@ -274,7 +274,7 @@ impl Caption {
             let (shown, word) = inside.split_once('|').unwrap_or((inside, inside));
             let noun = (inside.strip_prefix('@')).filter(|noun| !noun.is_empty() && shown == inside);
             // As in `nextIndex[B]` and `log[i][j]`.
-            let is_subscript = before.ends_with(|last: char| last.is_alphanumeric() || last == ']');
+            let is_subscript = before.ends_with(|last: char| last.is_ascii_alphanumeric() || last == ']');
             if is_subscript && noun.is_none() && shown == inside {
                 continue;
             }
@@ -348,6 +348,14 @@ mod tests {
         let nouns = Vec::from_iter(pieces.into_iter().filter(|(_, is_noun)| *is_noun));
         assert_eq!(nouns, [(Piece::Plain("A"), true)]);
         assert_eq!(caption.plain(Language::English), "A node, A, is @home.");
+    }
+
+    #[test]
+    fn word_is_linked_in_a_script_without_spaces() {
+        assert_eq!(
+            Caption::english("成为[leader]").plain(Language::English),
+            "成为leader"
+        );
     }
 
     #[test]
