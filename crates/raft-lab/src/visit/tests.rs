@@ -121,6 +121,8 @@ fn saved_file_opens_with_its_note_and_its_step() {
     other.change(|visit| visit.open_saved(raft_sim::Saved::from_json(&saved.to_json()).unwrap()));
     assert_eq!(other.visit.lab.history().note(), "Look at C.");
     assert_eq!(other.visit.lab.shown_step(), tab.visit.lab.shown_step());
+    other.change(|visit| visit.runs.reseed(&mut visit.lab));
+    assert_eq!(other.visit.lab.history().note(), "");
 }
 
 #[test]
