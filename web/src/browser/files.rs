@@ -3,6 +3,7 @@
 use crate::browser::window;
 use gloo_file::futures::{read_as_bytes, read_as_text};
 use js_sys::{Array, Function, Promise, Reflect};
+use raft_tape::Incident;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlElement, Url};
@@ -17,10 +18,16 @@ pub fn dragged(event: &DragEvent) -> Option<web_sys::DataTransfer> {
 }
 
 /// Returns the bytes of a file, and their text as UTF-8, or as UTF-16 if they have its byte-order mark.
+/// An incident has no text, which could take three times its size.
 pub async fn read(file: File) -> Option<(Vec<u8>, String)> {
     // A reader would obey an encoding in the file's type.
     let blob = gloo_file::Blob::from(file.slice().ok()?);
-    Some((read_as_bytes(&blob).await.ok()?, read_as_text(&blob).await.ok()?))
+    let bytes = read_as_bytes(&blob).await.ok()?;
+    let text = match Incident::is_incident(&bytes) {
+        true => String::new(),
+        false => read_as_text(&blob).await.ok()?,
+    };
+    Some((bytes, text))
 }
 
 /// Creates a file with this text and MIME type.
