@@ -15,8 +15,6 @@ use std::rc::Rc;
 
 /// The end of a link that opens the strip of its run.
 pub(super) const STRIP_SUFFIX: &str = "&strip";
-/// The part of a link that shows its event as a step.
-pub(super) const STEP_PART: &str = "step";
 /// Separates the fields of a stored route. Only the last one may contain it.
 pub(super) const SEPARATOR: char = '\u{1f}';
 

@@ -8,13 +8,13 @@ use crate::modes::rewritten::Rewritten;
 use crate::narration::notices::Offer;
 use crate::visit::autosave::Autosave;
 use crate::visit::host::{Host, Timer};
-use crate::visit::route::STEP_PART;
 use crate::visit::texts;
 use raft_lessons::{Challenge, Verdict};
 use raft_narration::format::with_capital;
 use raft_narration::i18n::{self, language};
 use raft_narration::strip::Strip;
 use raft_sim::given::Table;
+use raft_sim::link::Link;
 use raft_sim::{DifferenceCause, EventId, Recording, Run, Settings};
 use std::rc::Rc;
 
@@ -250,7 +250,7 @@ impl Runs {
 
     /// Shows the latest event as a step, if the link asks for that.
     pub(super) fn show_linked_step(&self, lab: &mut Lab) {
-        if (self.link.iter()).any(|link| link.split('&').any(|part| part == STEP_PART)) {
+        if self.link.as_deref().is_some_and(Link::shows_step) {
             lab.show_step();
         }
     }

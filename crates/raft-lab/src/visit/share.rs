@@ -3,7 +3,7 @@
 use crate::modes::place::Place;
 use crate::narration::notices::{Notice, Offer};
 use crate::visit::layout::{FullPage, StripOf};
-use crate::visit::route::{Route, STEP_PART, STRIP_SUFFIX};
+use crate::visit::route::{Route, STRIP_SUFFIX};
 use crate::visit::{Visit, texts};
 use raft_lessons::LessonLink;
 use raft_narration::i18n::{self, Text};
@@ -97,7 +97,7 @@ impl Visit {
         let link = Link { recording, event }.to_fragment_with(lab.history().note());
         let mut link = link.map_err(|error| notice(&error))?;
         if lab.shown_step().is_some() {
-            link = link + "&" + STEP_PART;
+            link += Link::STEP;
         }
         // Only with the user's own challenge can another page judge the moves.
         if let (Some(_), Place::Lesson(LessonLink { text, .. })) =

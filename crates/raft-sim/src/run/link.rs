@@ -106,6 +106,8 @@ impl Link {
     pub const BYTES_MAX: usize = 8 << 10;
     /// The maximum number of characters in a note.
     pub const NOTE_MAX: usize = 200;
+    /// Ends a link whose event the page shows as a step.
+    pub const STEP: &str = "&step";
 
     /// Returns the part after the `#`.
     ///
@@ -146,6 +148,12 @@ impl Link {
         let bytes = Base64UrlUnpadded::decode_vec(encoded).ok()?;
         let note = one_line(&String::from_utf8(bytes).ok()?);
         (!note.is_empty()).then_some(note)
+    }
+
+    /// Returns `true` if a link asks the page to show its event as a step.
+    #[must_use]
+    pub fn shows_step(link: &str) -> bool {
+        link.trim().split('&').any(|part| part == &Self::STEP[1..])
     }
 
     /// Returns the address of a page with this link after the `#`. If `page` already has text after a `#`,

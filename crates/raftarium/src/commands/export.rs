@@ -5,9 +5,10 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
 use crate::output::terminal;
-use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
+use crate::recording::load::{RECORDING_PLACEHOLDER, load};
 use crate::recording::play::play;
 use crate::{CommonOptions, Outcome, page};
+use raft_sim::Saved;
 use raft_sim::goal::Goal;
 use raft_sim::link::Link;
 use std::io::IsTerminal;
@@ -65,7 +66,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             "a terminal cannot show packed bytes: choose a file with --out FILE".to_owned(),
         ));
     }
-    let LoadedRecording { recording, event } = load(&args.recording, stop)?;
+    let Saved { recording, event, .. } = load(&args.recording, stop)?;
     let recording = play(&args.recording, &recording, stop)?.recording;
     let bytes = match args.form {
         Form::Json => raft_sim::export::text(&recording).into_bytes(),

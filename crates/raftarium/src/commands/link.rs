@@ -5,11 +5,10 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::terminal::{self, say};
 use crate::page;
-use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
+use crate::recording::load::{RECORDING_PLACEHOLDER, load};
 use crate::recording::play::play;
 use crate::{CommonOptions, Outcome};
-use raft_sim::EventId;
-use raft_sim::link::Link;
+use raft_sim::{EventId, Saved};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -34,14 +33,8 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
 }
 
 /// Replays a recording, and chooses the event that the page shows first.
-pub(super) fn link_to(
-    source: &str,
-    loaded: LoadedRecording,
-    wanted: Option<u64>,
-    stop: &Stop,
-) -> Result<Link, Error> {
-    let LoadedRecording { recording, event } = loaded;
-    let replayed = play(source, &recording, stop)?;
+pub(super) fn link_to(source: &str, loaded: Saved, wanted: Option<u64>, stop: &Stop) -> Result<Saved, Error> {
+    let replayed = play(source, &loaded.recording, stop)?;
     let (recording, end) = (replayed.recording, replayed.events);
     let event = match wanted.map(EventId) {
         Some(event) if event >= end => {
@@ -54,10 +47,15 @@ pub(super) fn link_to(
         Some(event) => Some(event),
         // The recording may name an event that its run does not reach, for example after an edit. Ignore
         // such an event.
-        None => event
+        None => loaded
+            .event
             .filter(|event| *event < end)
             .or(replayed.violation)
             .or_else(|| end.0.checked_sub(1).map(EventId)),
     };
-    Ok(Link { recording, event })
+    Ok(Saved {
+        recording,
+        event,
+        ..loaded
+    })
 }

@@ -9,7 +9,8 @@ use crate::output::terminal::{self, DIM, note, say, stderr_line};
 use crate::recording::load::{self, Content, RECORDING_PLACEHOLDER};
 use crate::{CommonOptions, Outcome, page};
 use raft_lessons::{Fault, Lesson, LessonLink};
-use raft_sim::link::{Link, LinkError};
+use raft_sim::Saved;
+use raft_sim::link::LinkError;
 use raft_tape::Trace;
 use serde_json::{Value, json};
 use std::fs::File;
@@ -50,7 +51,7 @@ pub(crate) struct Args {
 /// What the link to the page contains.
 enum Target {
     Nothing,
-    Run(Box<Link>),
+    Run(Box<Saved>),
     /// The part of a lesson's link after the `#`.
     Lesson(String),
 }

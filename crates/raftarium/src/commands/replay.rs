@@ -8,11 +8,11 @@ use crate::fault_runs::finding::explanation;
 use crate::interrupt::Stop;
 use crate::output::format::{group_digits, invariant_title, pluralize, seconds};
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
-use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
+use crate::recording::load::{RECORDING_PLACEHOLDER, load};
 use crate::recording::play::Playback;
 use crate::{CommonOptions, Outcome};
 use raft_sim::mutants::off_in;
-use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, letter};
+use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, Saved, letter};
 use serde::Serialize;
 use story::Detail;
 
@@ -113,7 +113,7 @@ struct Document {
 }
 
 pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
-    let LoadedRecording { recording, event } = load(&args.recording, stop)?;
+    let Saved { recording, event, .. } = load(&args.recording, stop)?;
     for rule in off_in(&recording.settings).filter(|_| !common.json) {
         say!(
             "{WARN}rule off{WARN:#}     {BOLD}{}{BOLD:#}: in correct Raft, {}",

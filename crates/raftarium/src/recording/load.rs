@@ -4,7 +4,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use raft_lessons::Opened;
 use raft_sim::link::Link;
-use raft_sim::{EventId, Recording, Saved};
+use raft_sim::{Recording, Saved};
 use raft_tape::Incident;
 use std::fs::File;
 use std::io::Read;
@@ -13,28 +13,21 @@ use std::path::{Path, PathBuf};
 /// Placeholder for a recording in help texts.
 pub(crate) const RECORDING_PLACEHOLDER: &str = "FILE|LINK";
 
-#[derive(Clone, Debug)]
-pub(crate) struct LoadedRecording {
-    pub recording: Recording,
-    /// The event that the file or link points to.
-    pub event: Option<EventId>,
-}
-
 /// What `raftarium open` can show.
 pub(crate) enum Content {
-    Recording(Box<LoadedRecording>),
+    Recording(Box<Saved>),
     /// The text of a lesson, which is not checked yet.
     Lesson(String),
 }
 
 /// Loads a recording. `source` is a link, a file, or `-` for standard input. A file may contain a link.
-pub(crate) fn load(source: &str, stop: &Stop) -> Result<LoadedRecording, Error> {
+pub(crate) fn load(source: &str, stop: &Stop) -> Result<Saved, Error> {
     if is_link(source) {
         return from_link(source);
     }
     let bytes = read_whole(source, stop)?;
     match Saved::read(&bytes) {
-        Ok(Saved { recording, event, .. }) => Ok(LoadedRecording { recording, event }),
+        Ok(saved) => Ok(saved),
         Err(_) if matches!(Opened::read(&bytes), Ok(Opened::Lesson(_))) => Err(Error::Usage(format!(
             "{source} is a lesson: use `raftarium open` to check it and show it"
         ))),
@@ -52,10 +45,7 @@ pub(crate) fn recording_or_lesson(source: &str, stop: &Stop) -> Result<Content, 
     }
     match Opened::read(&read_whole(source, stop)?) {
         Ok(Opened::Lesson(text)) => Ok(Content::Lesson(text)),
-        Ok(Opened::Recording(saved)) => {
-            let Saved { recording, event, .. } = *saved;
-            Ok(Content::Recording(Box::new(LoadedRecording { recording, event })))
-        }
+        Ok(Opened::Recording(saved)) => Ok(Content::Recording(saved)),
         Err(error) => Err(Error::Usage(format!("{source}: {error}"))),
     }
 }
@@ -104,7 +94,12 @@ fn is_link(text: &str) -> bool {
     has_link_prefix || text.contains("#run=") && !Path::new(text).exists()
 }
 
-fn from_link(text: &str) -> Result<LoadedRecording, Error> {
+fn from_link(text: &str) -> Result<Saved, Error> {
     let Link { recording, event } = Link::from_address(text)?;
-    Ok(LoadedRecording { recording, event })
+    Ok(Saved {
+        recording,
+        event,
+        note: Link::note_in(text.trim()).unwrap_or_default(),
+        shows_step: Link::shows_step(text),
+    })
 }

@@ -119,3 +119,18 @@ fn invalid_link_to_a_run_gives_a_one_line_error() {
         assert_eq!(ran.err.trim().lines().count(), 1, "{}", ran.err);
     }
 }
+
+#[test]
+fn link_keeps_the_note_and_the_step_of_a_file_or_a_link() {
+    let run = broken();
+    let path = write_recording("noted", &run);
+    let saved = raft_sim::Saved {
+        note: "Look at C.".to_owned(),
+        shows_step: true,
+        ..raft_sim::Saved::new(run, None)
+    };
+    std::fs::write(&path, saved.to_json()).expect("written");
+    let link = raftarium(&format!("link {}", path.display())).out;
+    assert!(link.trim().ends_with("&note=TG9vayBhdCBDLg&step"), "{link}");
+    assert_eq!(raftarium(&format!("link {}", link.trim())).out, link);
+}

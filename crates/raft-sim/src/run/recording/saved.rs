@@ -4,7 +4,7 @@
 use super::{Recording, ReplayError, Stamp, Stamped, malformed};
 use crate::fingerprint::{Fingerprint, hex};
 use crate::id::EventId;
-use crate::run::link::Link;
+use crate::run::link::{Link, LinkError};
 use crate::settings::Settings;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize, Serializer};
@@ -59,6 +59,20 @@ impl Saved {
             note: String::new(),
             shows_step: false,
         }
+    }
+
+    /// Returns the address of a page that shows all this. It replaces any text after a `#` in `page`.
+    ///
+    /// # Errors
+    /// Returns [`LinkError::TooLong`] if the run is too long for a link.
+    pub fn with_page(&self, page: &str) -> Result<String, LinkError> {
+        let link = Link {
+            recording: self.recording.clone(),
+            event: self.event,
+        };
+        let page = page.split('#').next().unwrap_or_default();
+        let step = if self.shows_step { Link::STEP } else { "" };
+        Ok(format!("{page}#{}{step}", link.to_fragment_with(&self.note)?))
     }
 
     /// Reads a recording from JSON.
