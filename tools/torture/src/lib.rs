@@ -26,8 +26,10 @@ mod ports;
 mod redis;
 #[cfg(unix)]
 mod rounds;
+mod script;
 
 pub use ports::{RESERVED_PORTS, listen_on, reserve_ports};
+pub use script::write_script;
 #[cfg(unix)]
 pub use {
     cluster::{Address, Cluster, STEP_TIMEOUT},

@@ -13,8 +13,6 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
-#[cfg(target_os = "linux")]
-use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 /// A running `raftarium open`. It is killed on drop, so that a failed test leaves no server behind.
@@ -105,9 +103,7 @@ fn port(link: &str) -> &str {
 #[cfg(target_os = "linux")]
 fn browser(test: &str, script: &str) -> std::path::PathBuf {
     let directory = new_directory(test);
-    let opener = directory.join("xdg-open");
-    std::fs::write(&opener, format!("#!/bin/sh\n{script}\n")).expect("written");
-    std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o755)).expect("made executable");
+    torture::write_script(&directory.join("xdg-open"), script);
     directory
 }
 

@@ -2,7 +2,6 @@
 //! their arguments.
 
 use super::{CommandOutput, command, new_directory};
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use yaml_rust2::{Yaml, YamlLoader};
@@ -62,13 +61,8 @@ fn kubernetes_job_runs_one_shard_per_completion() {
 #[test]
 fn slurm_array_task_runs_its_shard() {
     let directory = new_directory("slurm");
-    let srun = directory.join("srun");
-    std::fs::write(
-        &srun,
-        "#!/bin/sh\n# The first argument is for srun.\nshift\nexec \"$@\" --time 1s\n",
-    )
-    .expect("written");
-    std::fs::set_permissions(&srun, std::fs::Permissions::from_mode(0o755)).expect("made executable");
+    // The first argument is for srun.
+    torture::write_script(&directory.join("srun"), "shift; exec \"$@\" --time 1s");
     let program = Path::new(env!("CARGO_BIN_EXE_raftarium"))
         .parent()
         .expect("a directory");

@@ -12,7 +12,6 @@ use raft_tape::{Chunk, Incident, Place};
 use serde_json::json;
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::os::unix::fs::PermissionsExt;
 use std::process::{Output, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -194,8 +193,7 @@ fn incident_open_serves_the_incident_and_starts_the_browser() {
     .unwrap();
     // Instead of a browser, this script is started. It writes the address to a file.
     let browser = directory.path.join("xdg-open");
-    fs::write(&browser, "#!/bin/sh\necho \"$1\" > opened\n").unwrap();
-    fs::set_permissions(&browser, fs::Permissions::from_mode(0o755)).unwrap();
+    torture::write_script(&browser, "echo \"$1\" > opened");
     let mut command = directory.command("incident open monday.incident");
     let mut program = command
         .env("PATH", &directory.path)
