@@ -88,6 +88,9 @@ pub struct Finding {
     pub consequence: Option<String>,
     /// The messages that prove it: a request or an event, and the answer if there is one.
     pub messages: Vec<(String, String)>,
+    /// Fields of the program's messages that the checker cannot fill in, if it cannot tell because of them.
+    #[serde(skip)]
+    pub guessed_fields: Vec<String>,
     /// The sentences of its panels call the nodes A to E.
     #[serde(skip)]
     pub trace: Option<Trace>,
@@ -102,6 +105,7 @@ impl Finding {
             hint: None,
             consequence: None,
             messages: Vec::new(),
+            guessed_fields: Vec::new(),
             trace: None,
         }
     }

@@ -219,6 +219,15 @@ impl<'a> Attempt<'a> {
             })
     }
 
+    /// Returns the names of the fields among the checker's guesses.
+    pub(super) fn guessed_fields(&self) -> Vec<String> {
+        let names = self
+            .guessed
+            .iter()
+            .filter_map(|guess| guess.strip_prefix('`')?.strip_suffix('`'));
+        names.map(str::to_owned).collect()
+    }
+
     pub(super) fn bind_term(&mut self, term: i64, real_term: i64) {
         self.terms.insert(term, real_term);
     }

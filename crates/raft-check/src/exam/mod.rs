@@ -193,6 +193,7 @@ impl Exam {
         let (mut passes, mut is_chancy, mut is_patient) = (0, self.twice, false);
         let (mut wrong, mut overdue_count, mut unclear) = (0, 0, 0);
         let (mut doubt, mut copies) = (String::new(), NodeCopies::default());
+        let mut guessed_fields = Vec::new();
         let mut interruptions_by_line = vec![0; self.script.len()];
         for number in 1..=ATTEMPTS_MAX {
             let peers = (number > 1 || self.real_replies).then_some(&mut copies);
@@ -209,6 +210,7 @@ impl Exam {
                 StopReason::Passed => match self.doubt_about_pass(&attempt) {
                     Some(_) if attempt.has_inferred_hints => {}
                     Some(text) => {
+                        guessed_fields = attempt.guessed_fields();
                         (doubt, unclear) = (text, unclear + 1);
                         if unclear == 2 {
                             break;
@@ -291,7 +293,12 @@ impl Exam {
                 "It failed once in {ATTEMPTS_MAX} attempts, which may be a race. Run this exam again."
             );
         }
-        Ok(Finding::new(&self.rule, Verdict::CannotTell, doubt).into())
+        let finding = Finding::new(&self.rule, Verdict::CannotTell, doubt);
+        Ok(Finding {
+            guessed_fields,
+            ..finding
+        }
+        .into())
     }
 
     /// A node that cannot read a message refuses it, and commits nothing.

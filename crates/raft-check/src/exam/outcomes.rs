@@ -236,6 +236,7 @@ impl Exam {
     ) -> Finding {
         if let Some(doubt) = describe_guesses(attempt.guessed.iter()) {
             (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(what, &doubt));
+            finding.guessed_fields = attempt.guessed_fields();
         }
         self.with_evidence(attempt, finding, ending)
     }

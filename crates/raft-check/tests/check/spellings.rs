@@ -180,6 +180,7 @@ fn field_that_cannot_be_explained_turns_an_alarm_into_cannot_tell() {
         finding.verdict == Verdict::CannotTell && finding.reason.contains("`checksum`"),
         "{finding:?}"
     );
+    assert_eq!(finding.guessed_fields, ["checksum"]);
     let mut settings = Settings::default();
     (settings.only, settings.mapping) = (
         vec!["late-append".to_owned()],

@@ -35,6 +35,7 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces, names: &Nam
         );
     }
     print_summary(report, course);
+    print_guessed_fields(report, subject);
     let exams: Vec<_> = report.exams.iter().map(|exam| names.in_finding(exam)).collect();
     let with = |verdict| exams.iter().filter(move |exam| exam.verdict == verdict);
     if with(Verdict::Broken).chain(with(Verdict::CannotTell)).count() > 0 {
@@ -65,6 +66,23 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces, names: &Nam
             "\n{GOOD}No rule was seen to break.{GOOD:#} Exams see the logic in your messages, not races between threads or a missing fsync."
         );
     }
+}
+
+/// One field can make most exams "cannot tell", so its remedy comes before them.
+fn print_guessed_fields(report: &Report, subject: &str) {
+    let fields = BTreeSet::from_iter(report.exams.iter().flat_map(|exam| &exam.guessed_fields));
+    if fields.is_empty() {
+        return;
+    }
+    let (file, option) = match subject.starts_with("--map ") {
+        true => ("your mapping", ""),
+        false => ("a file map.toml", "--map map.toml "),
+    };
+    say!(
+        "\n{WARN}The checker had to guess some fields.{WARN:#} If the receiver does not use them, list them at the top of {file}:"
+    );
+    say!("  ignore = {:?}", Vec::from_iter(fields));
+    say!("  {DIM}Then:{DIM:#} raftarium check {option}{subject}\n");
 }
 
 fn print_summary(report: &Report, course: Option<Course>) {

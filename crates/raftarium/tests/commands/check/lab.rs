@@ -416,3 +416,23 @@ fn command_after_its_snapshot_is_reported_unless_the_lab_may_be_of_2021() {
         assert_eq!(ask(nodes, &install, "applied")["index"], first_reported);
     }
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn report_begins_with_the_remedy_for_an_extra_field() {
+    let raft = ELECTIONS_SOURCE
+        .replace(
+            "LastLogIndex, LastLogTerm int }",
+            "LastLogIndex, LastLogTerm, Nonce int }",
+        )
+        .replace("r.me, 0, 0}", "r.me, 0, 0, rand.Intn(1000000)}")
+        .replace("r.vote == -1", "true");
+    let directory = lab("lab-extra-field", false, &raft);
+    let ran = check_in(&directory, "--only one-vote --lab src");
+    let (top, _) = ran.out.split_once("CANNOT TELL").expect(&ran.out);
+    let line = top.lines().find(|line| line.contains("ignore = ")).expect(top);
+    assert!(top.contains("raftarium check --map map.toml --lab src"), "{top}");
+    std::fs::write(directory.join("map.toml"), line).unwrap();
+    let ran = check_in(&directory, "--json --only one-vote --map map.toml --lab src");
+    assert_eq!(verdicts(&ran.json()), [("one-vote", "broken")], "{}", ran.out);
+}
