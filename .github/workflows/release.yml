@@ -31,6 +31,8 @@ jobs:
       - name: The page inside the binary is current
         run: cargo xtask page-archive --check
       - run: cargo xtask test --only translations
+      - name: Allow the user namespace in which the tests of packet loss run
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
       - run: cargo xtask test --only docs --only core --only small --only instructions --only install
 
