@@ -9,7 +9,9 @@ use xshell::Cmd;
 use super::output::{output_of, run_checked};
 use super::{NotRun, Stage, native, released, translations};
 use crate::shell::{cmd, sh, target};
-use crate::tools::prerequisites::Prerequisite::{self, Browser, Component, Node, Program, Protoc, Target};
+use crate::tools::prerequisites::Prerequisite::{
+    self, Browser, Component, DejaVu, Node, Program, Protoc, Target,
+};
 use crate::tools::prerequisites::{CPP, CURL, UNZIP, require};
 use crate::tools::{self, WASM_TARGET, pinned, system};
 use crate::visit::BrowserSession;
@@ -33,7 +35,7 @@ const HOUSE: &[Prerequisite] = &[CURL, UNZIP, Program("zip", "zip", "zip")];
 const PAGE: &[Prerequisite] = &[CURL, WASM, Node, Browser];
 /// Draws saved pictures without a browser.
 const RSVG: Prerequisite = Program("rsvg-convert", "librsvg2-bin", "librsvg");
-const PAGE_AND_BINARY: &[Prerequisite] = &[CURL, WASM, Node, Browser, CPP, RSVG];
+const PAGE_AND_BINARY: &[Prerequisite] = &[CURL, WASM, Node, Browser, CPP, RSVG, DejaVu];
 
 /// The quickest come first, because the first failure ends the run.
 #[rustfmt::skip]

@@ -24,8 +24,10 @@ pub(crate) enum Prerequisite {
     Python,
     /// protoc with the standard `.proto` files.
     Protoc,
+    /// The font that stands in for Arial on most Linux systems.
+    DejaVu,
 }
-use Prerequisite::{Browser, Component, Node, Program, Protoc, Python, Target};
+use Prerequisite::{Browser, Component, DejaVu, Node, Program, Protoc, Python, Target};
 
 pub(crate) const CPP: Prerequisite = Program("c++", "g++", "gcc");
 pub(crate) const CURL: Prerequisite = Program("curl", "curl", "curl");
@@ -80,6 +82,9 @@ impl Prerequisite {
             Target(target) => has_target(target) || is_rustc_of_rustup(),
             Component(subcommand, _) => cmd!("cargo {subcommand} --version").output().is_ok(),
             Python => cmd!("python3 -c 'import ensurepip'").output().is_ok(),
+            DejaVu => cmd!("fc-list 'DejaVu Sans'")
+                .read()
+                .is_ok_and(|files| !files.is_empty()),
             // Debian has the standard `.proto` files in a separate package.
             Protoc => find("protoc").is_some_and(|protoc| {
                 !protoc.starts_with("/usr/bin")
@@ -105,6 +110,7 @@ impl Prerequisite {
             ),
             Component(_, name) => format!("Rust's {name}"),
             Python => "Python 3 with its module `venv`".to_owned(),
+            DejaVu => "the font DejaVu Sans, and `fc-list`".to_owned(),
             Protoc => "`protoc` with the standard .proto files".to_owned(),
         }
     }
@@ -123,10 +129,12 @@ impl Prerequisite {
             (Browser, System::Mac) => command("brew install --cask google-chrome"),
             (Node, System::Mac) => Remedy::Brew("node"),
             (Python, System::Mac) => Remedy::Brew("python"),
+            (DejaVu, System::Mac) => command("brew install fontconfig font-dejavu"),
             (Protoc, System::Mac) => Remedy::Brew("protobuf"),
 
             (Program(_, package, _), _) => Remedy::Apt(vec![package]),
             (Python, _) => Remedy::Apt(vec!["python3", "python3-venv"]),
+            (DejaVu, _) => Remedy::Apt(vec!["fontconfig", "fonts-dejavu-core"]),
             (Protoc, _) => Remedy::Apt(vec!["protobuf-compiler", "libprotobuf-dev"]),
             (Browser, System::Debian) => {
                 Remedy::Apt(vec!["chromium", "chromium-driver", chrome::HEADLESS_PROGRAM])
