@@ -158,7 +158,7 @@ pub enum SettingsError {
     Timeouts(#[from] raft::ConfigError),
 }
 
-/// The seed of the run that first-time visitors of the page see. With the default settings, its first
+/// The seed of a cluster on the page whose address names none. With the default settings, its first
 /// election ends after 227 ms of simulated time, which takes 11 s to watch at 1/50 of real speed.
 pub const OPENING_SEED: u64 = 0x26f;
 
@@ -184,7 +184,6 @@ impl Settings {
     pub(crate) const TRAFFIC_TIMEOUT: Micros = Micros::from_millis(200);
 
     /// The default settings without client sessions, so that the log contains only the client's commands.
-    /// First-time visitors of the page see a cluster with these settings.
     #[must_use]
     pub fn plain() -> Self {
         let mut settings = Self::default();
