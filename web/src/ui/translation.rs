@@ -4,6 +4,9 @@
 //! one. Each text therefore has an element of its own, which is replaced when the text changes. What a component
 //! draws either passes through [`translatable`], or lies under `translate="no"`. Within a sentence, use only elements with
 //! `display: inline`: Firefox cuts the sentence at any other.
+//!
+//! Names of nodes and commands in a caption are not to be translated, though Firefox may do so. Screen readers hear the
+//! narration untranslated, because they would otherwise hear it twice. They may hear a notice in both languages.
 
 use std::rc::Rc;
 use yew::prelude::*;

@@ -1,4 +1,6 @@
 //! Tests of the question whether a table of logs can occur.
+//!
+//! An enumeration that shares no code with `occurs` confirms its answers for all small tables.
 
 mod enumeration;
 
