@@ -85,15 +85,15 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
     let mut panels = Vec::new();
     for (position, (group, cluster)) in groups.iter().zip(clusters).enumerate() {
         let mut logs = Logs::of(clusters, position, focus);
-        let (mut why, mut frame, mut won) = (String::new(), None, None);
+        let (mut notes, mut frame, mut won) = (Vec::new(), None, None);
         for fact in group {
             // A framed vote has compared the logs already.
             let is_repeat = matches!(fact.kind, Kind::Win(_))
                 && group
                     .iter()
                     .any(|other| other.frame.is_some() && other.kind == Kind::Election);
-            if !is_repeat && !why.contains(&fact.note) {
-                why += &fact.note;
+            if !is_repeat && !notes.contains(&fact.note) {
+                notes.push(fact.note.clone());
             }
             frame = frame.or(fact.frame);
             if fact.frame.is_some() || logs.message.is_none() {
@@ -113,7 +113,8 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
         };
         let term = won.or(logs.rows.iter().max_by_key(rank).map(|row| row.term));
         let term = term.unwrap_or(0);
-        why += &term_changes(groups, &panels, (term, &logs), focus.and_then(Focus::election));
+        let why =
+            notes.concat() + &term_changes(groups, &panels, (term, &logs), focus.and_then(Focus::election));
         panels.push(Panel {
             event: cluster
                 .journal()
