@@ -10,7 +10,6 @@ use crate::recording::play::play;
 use crate::{CommonOptions, Outcome, page};
 use raft_sim::Saved;
 use raft_sim::goal::Goal;
-use raft_sim::link::Link;
 use std::io::IsTerminal;
 use std::path::PathBuf;
 
@@ -66,8 +65,8 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             "a terminal cannot show packed bytes: choose a file with --out FILE".to_owned(),
         ));
     }
-    let Saved { recording, event, .. } = load(&args.recording, stop)?;
-    let recording = play(&args.recording, &recording, stop)?.recording;
+    let loaded = load(&args.recording, stop)?;
+    let recording = play(&args.recording, &loaded.recording, stop)?.recording;
     let bytes = match args.form {
         Form::Json => raft_sim::export::text(&recording).into_bytes(),
         Form::Test => {
@@ -76,7 +75,7 @@ pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
             let test = stop.wait_for(move || raft_sim::export::rust_test(&recording, &goal, &name));
             test.ok_or(Error::Interrupted)?.into_bytes()
         }
-        Form::Link => (Link { recording, event }.with_page(&common.page)? + "\n").into_bytes(),
+        Form::Link => (Saved { recording, ..loaded }.with_page(&common.page)? + "\n").into_bytes(),
         Form::Bytes => recording.to_bytes(),
     };
     let length = bytes.len();

@@ -95,11 +95,5 @@ fn is_link(text: &str) -> bool {
 }
 
 fn from_link(text: &str) -> Result<Saved, Error> {
-    let Link { recording, event } = Link::from_address(text)?;
-    Ok(Saved {
-        recording,
-        event,
-        note: Link::note_in(text.trim()).unwrap_or_default(),
-        shows_step: Link::shows_step(text),
-    })
+    Ok(Saved::of_link(Link::from_address(text)?, text))
 }

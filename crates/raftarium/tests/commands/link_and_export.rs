@@ -133,4 +133,9 @@ fn link_keeps_the_note_and_the_step_of_a_file_or_a_link() {
     let link = raftarium(&format!("link {}", path.display())).out;
     assert!(link.trim().ends_with("&note=TG9vayBhdCBDLg&step"), "{link}");
     assert_eq!(raftarium(&format!("link {}", link.trim())).out, link);
+    std::fs::write(&path, &link).expect("written");
+    assert_eq!(
+        raftarium(&format!("export {} --as link", path.display())).out,
+        link
+    );
 }

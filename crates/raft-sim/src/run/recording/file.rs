@@ -72,7 +72,7 @@ impl Saved {
             return Ok(Self::from_json(&json)?);
         }
         match Link::from_text(text) {
-            Some(Ok(Link { recording, event })) => Ok(Self::new(recording, event)),
+            Some(Ok(link)) => Ok(Self::of_link(link, text)),
             Some(Err(error)) => Err(FileError::Link(error)),
             None => Err(FileError::Other {
                 begins: first.trim().chars().take(QUOTED_CHARS_MAX).collect(),

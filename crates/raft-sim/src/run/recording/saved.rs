@@ -61,6 +61,17 @@ impl Saved {
         }
     }
 
+    /// Takes the run and the event of a link, and the note and the step of its `text`.
+    #[must_use]
+    pub fn of_link(link: Link, text: &str) -> Self {
+        Self {
+            recording: link.recording,
+            event: link.event,
+            note: Link::note_in(text.trim()).unwrap_or_default(),
+            shows_step: Link::shows_step(text),
+        }
+    }
+
     /// Returns the address of a page that shows all this. It replaces any text after a `#` in `page`.
     ///
     /// # Errors
