@@ -426,6 +426,7 @@ impl Writer {
             guessed.extend(
                 unclear_term(reader, samples)
                     .iter()
+                    .filter(|pointer| !reader.mapping.ignores(pointer))
                     .map(|pointer| quoted_key(pointer)),
             );
         }

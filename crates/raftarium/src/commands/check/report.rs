@@ -74,12 +74,12 @@ fn print_guessed_fields(report: &Report, subject: &str) {
     if fields.is_empty() {
         return;
     }
-    let (file, option) = match subject.starts_with("--map ") {
-        true => ("your mapping", ""),
-        false => ("a file map.toml", "--map map.toml "),
+    let (advice, option) = match subject.starts_with("--map ") {
+        true => ("add them to `ignore` in your mapping", ""),
+        false => ("save this line as map.toml", "--map map.toml "),
     };
     say!(
-        "\n{WARN}The checker had to guess some fields.{WARN:#} If the receiver does not use them, list them at the top of {file}:"
+        "\n{WARN}The checker had to guess some fields.{WARN:#} If the receiver does not use them, {advice}:"
     );
     say!("  ignore = {:?}", Vec::from_iter(fields));
     say!("  {DIM}Then:{DIM:#} raftarium check {option}{subject}\n");
