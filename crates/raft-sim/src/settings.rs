@@ -158,7 +158,7 @@ pub enum SettingsError {
     Timeouts(#[from] raft::ConfigError),
 }
 
-/// The seed of a cluster on the page whose address names none. With the default settings, its first
+/// The seed of a cluster on the page whose address has parameters, but no seed. With the default settings, its first
 /// election ends after 227 ms of simulated time, which takes 11 s to watch at 1/50 of real speed.
 pub const OPENING_SEED: u64 = 0x26f;
 
