@@ -30,9 +30,9 @@ pub(crate) fn run(flags: &Bench) -> Result<()> {
         let rounds = flags.rounds.iter().flat_map(|rounds| ["--rounds", rounds]);
         cmd!("{program} table {rounds...} {only...}").run()?;
         // The events per second that the simulator handles on one core.
-        for weather in ["swarm", "usual", "calm"].iter().filter(|_| only.is_empty()) {
-            println!("\nThe simulator, in {weather} weather:");
-            cmd!("cargo run --quiet --release --package raftarium -- simulate --weather {weather} --jobs 1 --seeds 0..3000 --shard 0/1").run()?;
+        for profile in ["swarm", "usual", "calm"].iter().filter(|_| only.is_empty()) {
+            println!("\nThe simulator, with the profile {profile}:");
+            cmd!("cargo run --quiet --release --package raftarium -- simulate --profile {profile} --jobs 1 --seeds 0..3000 --shard 0/1").run()?;
         }
     }
     match (only.is_empty(), flags.update) {

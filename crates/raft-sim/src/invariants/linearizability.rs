@@ -8,7 +8,7 @@
 //! reports that as a violation.
 //!
 //! ```
-//! use raft_sim::linearizability::{BUDGET, History, Verdict, check};
+//! use raft_sim::linearizability::{BUDGET, History, LinearizabilityOutcome, check};
 //! use raft_sim::{Action, Cluster, Instant, NodeId, Settings};
 //!
 //! let mut cluster = Cluster::new(Settings::default(), 7)?;
@@ -18,7 +18,7 @@
 //! cluster.run_until(Instant(2_000_000));
 //! let mut history = History::default();
 //! cluster.journal().iter().for_each(|record| history.look(record));
-//! assert_eq!(check(&history, BUDGET), Verdict::Held);
+//! assert_eq!(check(&history, BUDGET), LinearizabilityOutcome::Held);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 

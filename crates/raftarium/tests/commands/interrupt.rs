@@ -91,9 +91,9 @@ fn signal_ends_every_command_within_seconds() {
     let long = "--seeds 0..1000000000 --jobs 1";
     let computing = [
         format!("simulate {long}"),
-        format!("simulate {long} --time 10000h --weather calm"),
+        format!("simulate {long} --time 10000h --profile calm"),
         format!("search liveness {long}"),
-        format!("search liveness {long} --time 10000h --weather calm"),
+        format!("search liveness {long} --time 10000h --profile calm"),
         format!("measure {long}"),
         format!("measure {long} --time 10000h"),
         "mutants --budget-events 1G --jobs 1".to_owned(),
