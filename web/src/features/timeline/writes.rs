@@ -67,7 +67,7 @@ mod tests {
             WritesView::of(run, Span::starting_at(0, 10_000_000), end)
         };
         let mut run = Run::new(Settings::plain().for_traffic(), 7).unwrap();
-        run.act(Action::StartWriting { pause: PAUSE }).unwrap();
+        run.act(Action::MeasureWrites { pause: PAUSE }).unwrap();
         assert_eq!(view_at(&mut run, 2).gaps, []);
         for node in [1, 2, 3].map(NodeId) {
             run.act(Action::Stop { node }).unwrap();
