@@ -533,6 +533,7 @@ const AREAS: Record<string, Checks> = {
       await user.openMenu("B");
       await user.press("send-to");
       await expect(page.locator('[data-field="command"]')).toBeFocused();
+      await user.write("field:command", "set y 8");
       await user.press("submit");
       expect((await cluster.run(1, /client to/))[0]?.label).toMatch(/to B/);
     },
