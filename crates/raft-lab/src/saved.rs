@@ -84,7 +84,7 @@ pub(crate) fn write(
             chosen.push((branch, encoded));
         }
     }
-    chosen.sort_by_key(|(branch, _)| branch.id);
+    chosen.sort_by_cached_key(|(branch, _)| u64::from(branch.id.0));
     let position_of = |id: BranchId| chosen.iter().position(|(branch, _)| branch.id == id);
     let (here, cluster) = (position_of(current)?, history.cluster());
     let event = cluster.journal().end().0.checked_sub(1);

@@ -18,7 +18,7 @@ pub struct Faults(pub(crate) Vec<Fault>);
 
 impl Faults {
     pub(crate) fn in_order(mut faults: Vec<Fault>) -> Self {
-        faults.sort_by_key(|fault| fault.line);
+        faults.sort_by_cached_key(|fault| fault.line as u64);
         Self(faults)
     }
 

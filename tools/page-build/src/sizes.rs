@@ -10,7 +10,7 @@ use crate::files::{list, name_of, read};
 
 /// Maximum size of all files of the page, compressed with gzip as most hosts do. It is some way above the
 /// current size: an alarm for unnoticed growth, and not a budget.
-const PAGE_KIB_MAX: usize = 2_180;
+const PAGE_KIB_MAX: usize = 2_175;
 
 /// Prints the sizes of the files in `directory`, and fails if their sum exceeds the limit.
 pub(crate) fn check(directory: &Path) -> Result<()> {

@@ -32,7 +32,7 @@ pub(super) fn read(header: &[Line<'_>], chapter: &mut Chapter) -> Result<(), Fau
     }
     let last = ('A'..='Z').take(rows.len()).last().unwrap_or('A');
     let name_of = |row: &Line<'_>| row.language.unwrap_or_default().to_ascii_uppercase();
-    rows.sort_by_key(|row| name_of(row).chars().next());
+    rows.sort_by_cached_key(|row| name_of(row).chars().next().map_or(0, u64::from));
     let mut text = String::new();
     for (at, row) in rows.iter().enumerate() {
         let name = name_of(row);

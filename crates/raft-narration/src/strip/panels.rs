@@ -178,7 +178,7 @@ fn term_changes(
         is_new && !row.is_stopped && !own.contains(&row.term) && told != Some(Term(row.term))
     };
     let mut moved = Vec::from_iter(logs.rows.iter().filter(is_untold));
-    moved.sort_by_key(|row| row.term);
+    moved.sort_by_cached_key(|row| row.term);
     let latest_win = earlier.iter().chain(&own).max();
     for rows in moved.chunk_by(|a, b| a.term == b.term) {
         let (nodes, term) = (Vec::from_iter(rows.iter().map(|row| row.node)), rows[0].term);

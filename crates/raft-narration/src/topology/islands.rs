@@ -72,7 +72,7 @@ pub(crate) fn groups(
     for group in &mut groups {
         group.sort_unstable();
     }
-    groups.sort_by_key(|group| group.first().copied());
+    groups.sort_by_cached_key(|group| group.first().map_or(0, |node| u64::from(node.0)));
     groups
 }
 

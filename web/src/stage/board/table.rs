@@ -241,7 +241,7 @@ impl Table {
                 )
             })
             .collect();
-        rows.sort_by_key(|row| row.head.island);
+        rows.sort_by_cached_key(|row| row.head.island as u64);
         // In a joint configuration, the network shows a count for each set of voters. A lesson's notes
         // replace the count, which may be about another entry.
         let counts = scene.joint.is_none() && focus.notes.is_empty() && !focus.hides(Sign::Counts);

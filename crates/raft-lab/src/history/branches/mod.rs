@@ -253,7 +253,7 @@ impl Branches {
     /// Restores the branches that were set aside.
     pub(crate) fn restore_set_aside(&mut self) {
         self.all.append(&mut self.aside);
-        self.all.sort_by_key(|branch| branch.id);
+        self.all.sort_by_cached_key(|branch| u64::from(branch.id.0));
         self.evict_excess();
     }
 

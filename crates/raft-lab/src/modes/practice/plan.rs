@@ -128,7 +128,7 @@ impl Plan {
         let mut order: Vec<_> = (0..Self::QUESTIONS).map(|number| (rng.next(), number)).collect();
         // Its own numbers must not be a part of another question's sequence.
         let own_seed = mix(order[number].0, 2);
-        order.sort_by_key(|(key, _)| *key);
+        order.sort_by_cached_key(|(key, _)| *key);
         let mut rng = Rng(own_seed);
         let is_trap = order[..TRAPS].iter().any(|(_, trap)| *trap == number);
         let trap = is_trap.then(|| rng.pick(Mistake::of(kind)));

@@ -475,7 +475,7 @@ impl Network {
     pub(super) fn running_leaders(&self) -> Vec<(NodeId, Term)> {
         let mut leaders: Vec<_> = self.leaders.iter().map(|(node, term)| (*node, *term)).collect();
         leaders.retain(|(node, _)| self.runs(*node) && !self.unobserved.contains(node));
-        leaders.sort_by_key(|(_, term)| *term);
+        leaders.sort_by_cached_key(|(_, term)| term.0);
         leaders
     }
 

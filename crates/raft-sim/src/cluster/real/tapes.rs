@@ -516,8 +516,7 @@ pub(crate) fn is_same(arrived: &Envelope, sent: &Envelope) -> bool {
     }
 }
 
-/// Keeps the order of events with the same time, so the events of one node stay in order. It is not generic, because each
-/// copy of a sort adds to the page.
+/// Keeps the order of events with the same time, so the events of one node stay in order.
 fn sort_by_time(events: &mut [Arc<RealEvent>], time: fn(&RealEvent) -> Instant) {
-    events.sort_by_key(|event| time(event));
+    events.sort_by_cached_key(|event| time(event).0);
 }
