@@ -220,7 +220,7 @@ pub fn recording(number: u64) -> Recording {
     run(number).recording()
 }
 
-/// Number of recordings whose fingerprints are stored in the tests. [`kept`] returns these recordings,
+/// Number of recordings whose fingerprints are stored in the tests. [`reference_recording`] returns them,
 /// numbered from 0.
 pub const KEPT: u64 = 1_000;
 
