@@ -143,6 +143,7 @@ fn guess(text: String) -> Result<Reading, TableError> {
         } else {
             line.to_owned()
         };
+        let line = header::as_indexes(&line).unwrap_or(line);
         if line.contains(ends_cell) && line.chars().all(ends_word) {
             empty_cells = empty_cells.or(Some(number));
         }
@@ -386,7 +387,11 @@ fn split_label(line: &str) -> (&str, &str, bool) {
     // In `Server 1, 1, 2`, the first number may be a term.
     let before_comma = line.split_once(',').filter(|(cell, _)| cell.trim() == word);
     let cell = before_comma.or(line.split_once(CELL_ENDS));
-    if let Some((cell, body)) = cell.filter(|(cell, _)| cell.trim() == word || !is_short_name(word)) {
+    // As in figure 7: `leader for term 8`.
+    let names_term =
+        |cell: &str| has_word_in("term", cell) && count_numbers(cell) == 1 && is_in("leader", word);
+    let is_label = |cell: &str| cell.trim() == word || !is_short_name(word) || names_term(cell);
+    if let Some((cell, body)) = cell.filter(|(cell, _)| is_label(cell)) {
         return (cell, body, true);
     }
     match line

@@ -149,11 +149,18 @@ fn check_lone_labels(rows: &[PastedRow]) -> Result<(), TableError> {
 fn check_unlabelled(rows: &[PastedRow]) -> Result<(), TableError> {
     let [first, second, ..] = rows else { return Ok(()) };
     let (last, before_last) = (&rows[rows.len() - 1], &rows[rows.len() - 2]);
-    let is_numbered = (1..)
-        .zip(rows)
-        .all(|(number, pasted)| pasted.row.terms.first() == Some(&Term(number)));
-    if rows.len() > 2 && is_numbered {
+    let are_numbered = |rows: &[PastedRow]| {
+        (1..)
+            .zip(rows)
+            .all(|(number, pasted)| pasted.row.terms.first() == Some(&Term(number)))
+    };
+    if rows.len() > 2 && are_numbered(rows) {
         return Err(Problem::NumbersOrTerms.at(first.line));
+    }
+    // A spreadsheet whose corner is empty.
+    let may_be_indexes = first.row.terms.len() > 1 && counts_up(&first.row.terms) == Some(1);
+    if rows.len() > 2 && may_be_indexes && are_numbered(&rows[1..]) {
+        return Err(Problem::NumbersOrTerms.at(second.line));
     }
     for (end, neighbour, indexes_min) in [(first, second, 2), (last, before_last, 4)] {
         let terms = &end.row.terms;

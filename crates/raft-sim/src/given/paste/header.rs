@@ -52,3 +52,19 @@ pub(super) fn names_other_column(line: &str, has_states: bool) -> bool {
             .iter()
             .any(|word| is_variable(word) && !is_in("term last", word))
 }
+
+/// Turns a header such as `Server, Index 1, Index 2` into `index: 1 2`.
+pub(super) fn as_indexes(line: &str) -> Option<String> {
+    let mut cells = line
+        .trim_matches(ends_cell)
+        .split(ends_cell)
+        .map(words)
+        .peekable();
+    cells.next_if(|cell| matches!(cell[..], [word] if is_in(NODE_COLUMN, word)));
+    let index = |cell: Vec<&str>| match cell[..] {
+        [word, number] if is_in(INDEX_WORDS, word) && is_number(number) => Some(number.to_owned()),
+        _ => None,
+    };
+    let indexes: Vec<_> = cells.map(index).collect::<Option<_>>()?;
+    (indexes.len() > 1).then(|| format!("index: {}", indexes.join(" ")))
+}

@@ -41,6 +41,9 @@ fn pasted_forms_give_the_same_run() {
         "S1；1；1；4\nS2；1；2\nS3；；",
         "1 1 4\u{b}1 2\u{2028}-",
         "Chile: 1 1 4\nIndia: 1 2\nPeru: -",
+        "Server\tIndex 1\tIndex 2\tIndex 3\nS1\t1\t1\t4\nS2\t1\t2\t\nS3\t\t\t",
+        ",Entry 1,Entry 2,Entry 3\nA,1,1,4\nB,1,2,\nC,,,",
+        "leader for term 4\t1\t1\t4\n(a)\t1\t2\n(b)\t\t",
         "Position: 1 2 3\nA: 1 1 4\nB: 1 2\nC: -",
         "\t1\t2\t3\nA\t1\t1\t4\nB\t1\t2\nC",
         "A 1 1 4\nB 1 2\nC -\n  1 2 3",
@@ -135,6 +138,7 @@ fn unclear_text_gets_a_sentence_with_its_line() {
         ("1 1\n1\n- 7 -", 3, "page number"),
         ("S1: 1 1 (leader)", 1, "cannot say “leader”"),
         ("1\t1\t1\n2\t1\t1\n3\t1", 1, "first column"),
+        ("\t1\t2\n1\t1\t1\n2\t1\t1\n3\t1", 2, "first column"),
     ];
     cases.retain(|(text, line, cause)| {
         !Table::parse(text).is_err_and(|error| error.line() == *line && error.to_string().contains(cause))
