@@ -203,6 +203,14 @@ impl Lab {
         self.mode().progress(&self.parts)
     }
 
+    pub(crate) fn progress_for_return(&self) -> String {
+        let of_chapter = self
+            .modes
+            .chapter()
+            .map(|open| open.progress_for_return(&self.parts));
+        of_chapter.unwrap_or_else(|| self.progress())
+    }
+
     pub(crate) fn resume(&mut self, progress: &str) {
         self.change(|parts, modes| modes.current_mut(&parts.history).resume(parts, progress));
     }

@@ -165,6 +165,14 @@ impl OpenChapter {
         false
     }
 
+    /// The progress for a return from a step. Unlike a reload, that does not play a finished stop again.
+    pub(crate) fn progress_for_return(&self, parts: &Parts) -> String {
+        match self.progress(parts) {
+            none if none.is_empty() && self.guide.progress() == Progress::Done => ".".into(),
+            progress => progress,
+        }
+    }
+
     /// Plays the previous step again. Its sentence would not be true of a picture that stands at its beginning.
     fn go_back(&mut self, parts: &mut Parts) {
         if self.guide.stop().starts_over {

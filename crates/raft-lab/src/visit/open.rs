@@ -170,7 +170,7 @@ impl Visit {
 
     /// Shows the step that the sentence of a chapter or a card is about, with the four parts in sight.
     pub fn open_step(&mut self) {
-        let left = (self.current_place(), self.lab.progress());
+        let left = (self.current_place(), self.lab.progress_for_return());
         self.runs.replace(&mut self.lab, Lab::look_at_step);
         self.lab.change(|_, modes| modes.left_lesson = Some(left));
         self.lab.offer(texts::LEFT_LESSON, &[Offer::BackToLesson]);

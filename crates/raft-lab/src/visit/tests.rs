@@ -517,3 +517,18 @@ fn lesson_offers_the_lab_instead_of_a_moment_that_it_would_lose() {
         );
     }
 }
+
+#[test]
+fn return_from_a_step_does_not_play_a_finished_stop_again() {
+    let mut tab = Tab::open("", "tour/repair/step-back");
+    let progress = |tab: &Tab| tab.visit.lab.modes().chapter().unwrap().guide().progress();
+    let mut bound = 0..100_000;
+    while progress(&tab) != raft_lessons::Progress::Done {
+        bound.next().unwrap();
+        tab.visit.lab.frame(16_000);
+    }
+    tab.change(Visit::open_step);
+    tab.change(Visit::return_to_lesson);
+    assert_eq!(progress(&tab), raft_lessons::Progress::Done);
+    assert_eq!(tab.address(), "tour/repair/step-back");
+}
