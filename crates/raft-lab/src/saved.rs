@@ -21,6 +21,8 @@ const PREFERS: &str = "\nprefers ";
 pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 /// Begins the line of a moment, which follows that of its branch.
 const MOMENT: &str = "m ";
+/// Begins the line of the note, which follows the branches.
+const NOTE: &str = "n ";
 /// Maximum total length of all saved recordings, in characters.
 pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -45,6 +47,7 @@ pub struct SavedRun {
     pub current: usize,
     /// All branches that fit into the size limit.
     pub branches: Vec<SavedBranch>,
+    note: String,
     keeps_rules: bool,
     preferred_variant: Option<Variant>,
     pub(crate) keeps_failing: bool,
@@ -109,6 +112,9 @@ pub(crate) fn write(
             text.push_str(&format!("\n{MOMENT}{} {} {says}", event.0, at.0));
         }
     }
+    if !history.note().is_empty() {
+        text.extend(["\n", NOTE, &on_one_line(history.note())]);
+    }
     if let Some(variant) = history.preferred_variant {
         text.extend([PREFERS, variant.name()]);
     }
@@ -148,6 +154,7 @@ impl SavedRun {
             });
         }
         parts.history.replace_all(run, Branches::restore(restored));
+        parts.history.set_note(self.note);
         parts.history.keeps_rules = self.keeps_rules;
         parts.history.preferred_variant = self.preferred_variant;
         parts.playback.play(self.playing);
@@ -179,8 +186,10 @@ impl SavedRun {
         let current = head.next()?.parse().ok()?;
         let address = head.next().unwrap_or_default().to_owned();
         let mut branches: Vec<SavedBranch> = Vec::new();
+        let mut note = String::new();
         for line in lines {
             match line.strip_prefix(MOMENT) {
+                None if line.starts_with(NOTE) => note = on_one_line(&line[NOTE.len()..]),
                 Some(line) => branches.last_mut()?.moments.push(moment(line)?),
                 None if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
                 None => branches.push(branch(line)?),
@@ -196,6 +205,7 @@ impl SavedRun {
             speed,
             current,
             branches,
+            note,
             keeps_rules: without_mark.is_some(),
             preferred_variant,
             keeps_failing,

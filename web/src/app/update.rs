@@ -253,7 +253,7 @@ impl App {
             Request::OpenSection(section) => self.visit.open_section(section),
             Request::OpenRun(recording, event) => self.visit.open_run(*recording, event),
             Request::OpenSaved(saved) => self.visit.open_saved(*saved),
-            Request::MomentsChanged => runs.moments_changed(lab),
+            Request::Annotated => runs.annotated(lab),
             Request::OpenIncident(bytes) => self.live.open_incident(&bytes, lab, runs),
             Request::OpenTrace(trace) => {
                 (self.panels.trace, layout.full_page) = (Some(trace), Some(FullPage::Trace));

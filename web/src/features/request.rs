@@ -73,7 +73,8 @@ pub enum Request {
     OpenSaved(Box<raft_sim::Saved>),
     /// Go to a hit of the search.
     LookUp(Route),
-    MomentsChanged,
+    /// The note or the moments have changed.
+    Annotated,
     OpenIncident(Vec<u8>),
     OpenTrace(Rc<Trace>),
     /// Copy a link to the run on the stage, whatever else is in sight.

@@ -84,8 +84,8 @@ impl Runs {
         self.autosave.changed(lab);
     }
 
-    /// Must be called when the user has changed the run's moments. Keeping one takes a lesson's step into the lab.
-    pub fn moments_changed(&mut self, lab: &mut Lab) {
+    /// Must be called when the user has changed the note or the moments. Keeping a moment takes a lesson's step into the lab.
+    pub fn annotated(&mut self, lab: &mut Lab) {
         match self.has_looked {
             true => self.changed(lab),
             false => self.autosave.changed(lab),

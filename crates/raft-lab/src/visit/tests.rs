@@ -126,16 +126,20 @@ fn saved_file_opens_with_its_note_and_its_step() {
 }
 
 #[test]
-fn reload_keeps_the_step() {
+fn reload_keeps_the_step_and_the_note() {
     let mut tab = Tab::open("", "lab");
     tab.change(|visit| {
         visit.lab.act(Action::Stop { node: NodeId(5) });
         visit.runs.changed(&mut visit.lab);
         (0..5).for_each(|_| visit.lab.take_step(raft_sim::Direction::Forth));
+        visit
+            .lab
+            .change(|parts, _| parts.history.set_note("Look at E.".to_owned()));
     });
     let step = tab.visit.lab.shown_step().cloned();
     tab.reload();
     assert!(step.is_some() && tab.visit.lab.shown_step() == step.as_ref());
+    assert_eq!(tab.visit.lab.history().note(), "Look at E.");
 }
 
 #[test]
@@ -496,7 +500,7 @@ fn moment_kept_at_a_lessons_step_leaves_the_users_run_among_the_recent_ones() {
     tab.change(Visit::open_step);
     tab.change(|visit| {
         assert!(visit.lab.keep_moment());
-        visit.runs.moments_changed(&mut visit.lab);
+        visit.runs.annotated(&mut visit.lab);
     });
     tab.reload();
     assert_eq!(tab.visit.lab.history().moments().len(), 1);

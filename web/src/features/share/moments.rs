@@ -33,14 +33,17 @@ pub enum Annotation {
 
 pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
     match annotation {
-        Annotation::Note(note) => lab.change(|parts, _| parts.history.set_note(note)),
+        Annotation::Note(note) => {
+            lab.change(|parts, _| parts.history.set_note(note));
+            return Request::Annotated.into();
+        }
         Annotation::SetText(number, says) => {
             lab.change(|parts, _| parts.history.set_moment_text(number, &says));
-            return Request::MomentsChanged.into();
+            return Request::Annotated.into();
         }
         Annotation::KeepMoment if lab.keep_moment() => {
             let confirmation = words::moment_saved(lab.history().moments().len());
-            return Reply::from(Request::MomentsChanged).and(Request::Confirm(confirmation));
+            return Reply::from(Request::Annotated).and(Request::Confirm(confirmation));
         }
         Annotation::KeepMoment if lab.is_in_lesson() => return Request::CloseOverlay.into(),
         Annotation::KeepMoment if lab.history().keeps_moments() => {
