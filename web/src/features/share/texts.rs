@@ -117,8 +117,8 @@ pub const NOTE_AND_LESSON: Text = Text::new("Note and lesson", "Notiz und Lektio
 pub const NOTE: Text = Text::new("Note", "Notiz");
 pub const NOTE_EXAMPLE: Text = Text::new("Look at B and E.", "Achte auf B und E.");
 pub const MOMENTS_HELP: Text = Text::new(
-    "The note is shared with the link and the embed code. To build a lesson, keep moments while the run plays (key *) and write a sentence for each.",
-    "Die Notiz wird mit dem Link und dem Einbettcode geteilt. Für eine Lektion merk dir Momente, während der Lauf abgespielt wird (Taste *), und schreib zu jedem einen Satz.",
+    "The note is shared with the link and the embed code. To build a lesson, keep moments while the run plays (key *) and write a sentence for each. The link above has no moments: play the lesson, and share that.",
+    "Die Notiz wird mit dem Link und dem Einbettcode geteilt. Für eine Lektion merk dir Momente, während der Lauf abgespielt wird (Taste *), und schreib zu jedem einen Satz. Der Link oben enthält keine Momente: Spiel die Lektion ab und teile sie dann.",
 );
 pub const KEEP_MOMENT: Text = Text::new("Keep this moment", "Moment merken");
 pub const PLAY_MOMENTS: Text = Text::new("Play as a lesson", "Als Lektion abspielen");
