@@ -36,7 +36,7 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
         (config, Some(data))
     };
     if str::from_utf8(bytes).is_err() {
-        check_encoding(&config)?;
+        check_encoding(&config, text)?;
     }
     check_numbers(&config)?;
     check_transport(&config)?;
@@ -118,12 +118,14 @@ fn pasted_character(text: &str) -> Option<String> {
 }
 
 /// Bytes of another encoding, such as Latin-1, do no harm in a comment. In a password or a path, a guess would.
-fn check_encoding(config: &Config) -> Result<(), String> {
+fn check_encoding(config: &Config, text: &str) -> Result<(), String> {
     let values = toml::to_string(config).unwrap_or_default();
-    let line = values
-        .lines()
-        .find(|line| line.contains(char::REPLACEMENT_CHARACTER));
-    match line.and_then(|line| line.split(' ').next()) {
+    // `raft.ini` has other keys than `config`.
+    let pairs = text.lines().filter_map(|line| line.split_once(['=', ':']));
+    let mut pairs = pairs.filter(|(key, _)| !key.trim().starts_with(['#', ';']));
+    let is_damaged = |text: &str| text.contains(char::REPLACEMENT_CHARACTER);
+    let key = pairs.find(|(_, value)| is_damaged(value.split(" #").next().unwrap_or(value)));
+    match is_damaged(&values).then(|| key.map_or("a key", |(key, _)| key.trim())) {
         Some(key) => Err(format!(
             "the value of `{key}` is not UTF-8: save the file as UTF-8"
         )),
@@ -355,6 +357,15 @@ mod tests {
             toml([b"password = \"f\xfcr\"\n", NODE.as_bytes()].concat()).unwrap_err(),
             "the value of `password` is not UTF-8: save the file as UTF-8"
         );
+        let (head, rest) = INI.split_once("[Cluster]\n").unwrap();
+        let ini = [
+            head.as_bytes(),
+            b"[Cluster]\nDataDirectory = d\xe4ta\n",
+            rest.as_bytes(),
+        ]
+        .concat();
+        let error = parse(&ini, Path::new("/missing/raft.ini"), None).unwrap_err();
+        assert!(error.contains("`DataDirectory` is not UTF-8"), "{error}");
     }
 
     #[test]
