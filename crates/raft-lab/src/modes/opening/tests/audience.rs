@@ -226,6 +226,10 @@ impl Audience {
         self.owes_cause &= !has(Kind::Cause) && !has(Kind::Trouble);
         // After an early click the page goes on to cause faults, and names them.
         self.owes_cause &= !text.starts_with("This page has");
+        // After *Back*, the visitor's gesture comes again by itself, and begins anew as it did.
+        if text.starts_with("You ") {
+            self.earlier = Default::default();
+        }
         // A number such as "three are needed" says nothing by itself.
         let texts = clauses
             .iter()

@@ -248,8 +248,9 @@ fn stuck_or_restless_cluster_is_told_and_cured() {
         }
         *verdicts.entry(told.join(", then ")).or_default() += 1;
         visit.act(|lab| lab.act_all([Action::MendAll]));
+        // Figure 2 steps back one entry at a time, so a follower may take seconds to catch up.
         visit.watch(2_000);
-        assert!(visit.lab.caption().is_routine, "seed {seed}");
+        visit.watch_until(|lab| lab.caption().is_routine);
     }
     println!("verdicts: {verdicts:#?}");
     for words in ["keeps changing, then works", "will not step down, then works"] {

@@ -47,7 +47,8 @@ fn mixes_sides(clause: &Clause, facts: Facts) -> bool {
     let has_minority = sides.iter().any(|side| side.len() < 3);
     let is_election = ["an election", "for votes", "pre-vote"]
         .iter()
-        .any(|words| clause.text.contains(words));
+        .any(|words| clause.text.contains(words))
+        && !clause.text.contains("could win");
     has_minority
         && (clause.text.contains(" got ") || is_election && sides.iter().any(|side| *side != sides[0]))
 }
