@@ -8,7 +8,10 @@ use raft_narration::topology::islands::{is_replicating, islands};
 use raft_narration::topology::reach::Reach;
 use raft_narration::topology::recipient::Recipient;
 use raft_narration::topology::running::{Voters, runs};
-use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Run, SubmissionState, SubmissionView};
+use raft_sim::{
+    Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Run, SubmissionState,
+    SubmissionView,
+};
 
 pub(super) const FIRST: &str = "set x 5";
 pub(super) const WITHOUT_LEADER: &str = "set y 2";
@@ -149,7 +152,20 @@ pub(super) fn is_told(run: &Run) -> bool {
     let acted = past_actions(run).last().map(|last| last.stamp.at);
     let retries = named(cluster).filter(|write| write.attempts > 1);
     let news = retries.filter_map(|write| done_at(&write)).chain(acted).max();
-    news.is_none_or(|at| has_stood(cluster, at))
+    news.is_none_or(|at| has_stood(cluster, at)) && !has_just_committed_second_copy(cluster)
+}
+
+/// That can be long after the answer, if a split came between.
+fn has_just_committed_second_copy(cluster: &Cluster) -> bool {
+    let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
+        return false;
+    };
+    let mut recent = (cluster.journal().iter().rev()).take_while(|record| !has_stood(cluster, record.at));
+    !cluster.is_writing()
+        && cluster.is_repeat(leader.id, leader.status.commit)
+        && recent.any(|record| {
+            record.node == Some(leader.id) && matches!(record.what, EventKind::Node(Event::Committed { .. }))
+        })
 }
 
 /// Returns `true` if the news of an instant has stood long enough for a caption.

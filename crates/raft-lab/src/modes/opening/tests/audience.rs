@@ -57,6 +57,7 @@ pub(super) struct Audience {
     pub(super) actions: usize,
     /// Every caption so far.
     pub(super) said: Vec<String>,
+    pub(super) said_at: Vec<raft_sim::Instant>,
     prints: bool,
     frames: u32,
     reader: Reader,
@@ -211,6 +212,7 @@ impl Audience {
             }
             self.read(&clauses, &text);
             self.said.push(text);
+            self.said_at.push(lab.now());
         }
     }
 

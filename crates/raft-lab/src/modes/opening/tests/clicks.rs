@@ -7,17 +7,22 @@ use super::visit::number_in;
 use super::*;
 use crate::narration::tests::story::judge::tally::Tally;
 use raft_narration::conditions::rule::current_settings;
+use raft_narration::story::caption::STAND_MIN;
 use raft_narration::story::entry::short_content;
+use raft_narration::story::lines::{Fact, Line};
 use raft_sim::Index;
 use raft_sim::raft::random::mix;
+use std::rc::Rc;
 
 const VISITS: u64 = 1_000;
 /// Visits with: a write just before the page heals, a retry beside its committed copy, three elections with one cause,
 /// a fourth stop, a leader that is elected after the third stop, after the first write, or after a split, two writes
 /// that a split catches, a leader that is elected on a large side which has lost its majority, a client that starts
 /// amid other news, a second copy that is committed together with the first, and a retry that crosses its answer.
-const RARE_VISITS: [u64; 12] = [
+/// The last two have a click that cuts a caption short, and a second copy as the client is due to start.
+const RARE_VISITS: [u64; 14] = [
     100_693, 100_463, 100_004, 100_231, 100_277, 100_841, 100_942, 166, 500_071, 600_189, 600_182, 620_068,
+    774, 835,
 ];
 const VISITS_WITH_CONTROLS: u64 = 500;
 /// Visits with: a retry that is answered just before the ending, and two second copies amid other news.
@@ -139,14 +144,35 @@ impl Visit {
             .filter(|index| cluster.is_repeat(NODES[0], *index))
         {
             let name = short_content(&cluster.entry(NODES[0], index).unwrap());
-            if name.starts_with(['x', 'y']) && !has_said(&format!("{name} is applied only once")) {
+            // One event can commit the copies of two commands. The story has both, but a caption only one.
+            let story = self.lab.narration().story();
+            let copies = || {
+                story
+                    .iter()
+                    .filter(|line| line.content.fact == Some(Fact::AppliedOnce))
+            };
+            let is_told = |line: &&Rc<Line>| has_said(&line.title());
+            let is_beside_told = copies()
+                .filter(|line| line.title().starts_with(&name))
+                .any(|line| copies().filter(is_told).any(|other| other.event == line.event));
+            if name.starts_with(['x', 'y'])
+                && !has_said(&format!("{name} is applied only once"))
+                && !is_beside_told
+            {
                 findings.push(format!("untold second copy: {name}"));
             }
         }
         let tells_loss = |text: &String| text.contains("x=3") && text.contains("never committed");
         if !self.uses_controls {
-            let repeats = said.windows(2).filter(|pair| pair.iter().all(tells_loss));
-            findings.extend(repeats.map(|pair| format!("loss told twice: {}", pair.join(" "))));
+            // A click may have replaced the first caption before it could be read.
+            let have_stood = self
+                .audience
+                .said_at
+                .windows(2)
+                .map(|at| at[1].since(at[0]) >= STAND_MIN);
+            let pairs = said.windows(2).zip(have_stood);
+            let repeats = pairs.filter(|(pair, has_stood)| *has_stood && pair.iter().all(tells_loss));
+            findings.extend(repeats.map(|(pair, _)| format!("loss told twice: {}", pair.join(" "))));
         }
         self.audience.findings.extend(findings);
     }
