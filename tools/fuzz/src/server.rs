@@ -18,7 +18,9 @@ pub fn resp(bytes: &[u8]) {
         return;
     };
     let parse = |piece: usize| {
-        let (mut parser, mut input, mut commands) = (Parser::default(), Buffer::default(), Vec::new());
+        let mut parser = Parser::default();
+        let mut input = Buffer::default();
+        let mut commands = Vec::new();
         for piece in bytes.chunks(piece) {
             input.push(piece);
             while let Some(command) = parser.next(&mut input, first % 2 == 0).ok()? {

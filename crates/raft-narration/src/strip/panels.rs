@@ -85,7 +85,9 @@ pub(super) fn drawn(groups: &[Vec<Fact>], clusters: &[Cluster], focus: Option<&F
     let mut panels = Vec::new();
     for (position, (group, cluster)) in groups.iter().zip(clusters).enumerate() {
         let mut logs = Logs::of(clusters, position, focus);
-        let (mut notes, mut frame, mut won) = (Vec::new(), None, None);
+        let mut notes = Vec::new();
+        let mut frame = None;
+        let mut won = None;
         for fact in group {
             // A framed vote has compared the logs already.
             let is_repeat = matches!(fact.kind, Kind::Win(_))

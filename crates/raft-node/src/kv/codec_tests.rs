@@ -95,13 +95,11 @@ fn any_snapshot_and_backup_is_read_back_in_pieces_of_any_size() {
             (bytes.clone(), store.bytes())
         );
 
-        let (stamp, mut file) = (
-            Stamp {
-                term: any_number(rng),
-                cluster: any_number(rng),
-            },
-            Vec::new(),
-        );
+        let stamp = Stamp {
+            term: any_number(rng),
+            cluster: any_number(rng),
+        };
+        let mut file = Vec::new();
         let mut writer = Writer::new(&mut file, stamp).unwrap();
         store.freeze()(&mut writer).unwrap();
         writer.finish().unwrap();

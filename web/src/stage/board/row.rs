@@ -294,7 +294,8 @@ fn draw_state(backdrop: &Element, head: &RowHeader, grid: &Grid, band: Rect) {
     let shown = lines.len();
     let line_height = (grid.font * 1.25).min(band.height() / if shown == 2 { 2.0 } else { 1.0 });
     let first = band.centre().y - if shown == 2 { line_height / 2.0 } else { 0.0 };
-    let (font, left) = (line_height / 1.25, grid.side().left + 6.0);
+    let font = line_height / 1.25;
+    let left = grid.side().left + 6.0;
     for (line, text) in lines.iter().enumerate() {
         let (y, mut right) = (first + line_height * count_as_f64(line), grid.area.right);
         if line + 1 == shown && has_more {

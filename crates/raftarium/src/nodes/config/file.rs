@@ -548,10 +548,8 @@ mod tests {
                     .iter()
                     .flat_map(|(node, port)| [format!("[Node.N{node}]"), format!("Port={port}")]),
             );
-            let (mut text, end) = (
-                ["", "\u{feff}"][rng.usize(..2)].to_owned(),
-                ["\n", "\r\n", "\r"][rng.usize(..3)],
-            );
+            let mut text = ["", "\u{feff}"][rng.usize(..2)].to_owned();
+            let end = ["\n", "\r\n", "\r"][rng.usize(..3)];
             for line in lines {
                 let remark = if line.starts_with("Password") {
                     ""
