@@ -72,6 +72,7 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
     };
     assert!(lab.act(action), "{case}");
     let needs_election = Facts(lab.cluster()).working_leader().is_none();
+    let has_majority = NODES.iter().any(|node| Facts(lab.cluster()).has_majority(*node));
     let (end, mut elected, mut seen) = (at.plus(Micros::from_millis(2_000)), None, None);
     let mut bound = sweep::Bound::new(10_000, format!("two seconds after {case}"));
     while lab.now() < end {
@@ -94,7 +95,10 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
         frame(&mut lab);
     }
     findings.cases += 1;
-    if needs_election {
+    if !has_majority && elected.is_none() {
+        // No side can elect a leader until the page heals the split.
+        play_until(&mut lab, has_ended);
+    } else if needs_election {
         (findings.elections).push(elected.map_or(u64::MAX, |term| term.saturating_sub(before)));
     }
     if !Facts(lab.cluster()).is_committed("x=5") {
@@ -110,6 +114,19 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
 #[test]
 fn so_does_whatever_a_visitor_adds_to_the_faults_of_the_page() {
     try_each_action(540_000..2_400_000);
+}
+
+#[test]
+fn stop_that_leaves_no_side_a_majority_still_leads_to_the_ending() {
+    let mut findings = Findings::default();
+    // The page has just cut off B and D.
+    visit(
+        &Action::Stop { node: NODES[4] },
+        Instant(1_539_500),
+        &mut findings,
+    );
+    assert_eq!(findings.elections, [0_u64; 0]);
+    assert_eq!(findings.false_clauses, BTreeMap::new());
 }
 
 /// `moments` are in microseconds.
