@@ -33,6 +33,14 @@ pub fn joint_island((old, old_of): (usize, usize), (new, new_of): (usize, usize)
     )
 }
 
+/// The label of a side that has no room for words. During a change of members, the `old` count comes first.
+pub fn island_counts(old: Option<(usize, usize)>, voters: usize, of: usize) -> String {
+    match old {
+        Some((old, old_of)) => format!("{old}/{old_of}, {voters}/{of}"),
+        None => say!("{voters} of {of}", "{voters} von {of}"),
+    }
+}
+
 /// The label of a minority under rules that may let it commit.
 pub fn minority(voters: usize, of: usize) -> String {
     say!(

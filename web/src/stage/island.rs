@@ -10,6 +10,7 @@ use web_sys::Element;
 /// The average width of a character in a title, relative to the font size.
 const CHAR_WIDTH: f64 = 0.55;
 const FONT_SIZE_MIN: f64 = 8.5;
+const BASELINE_BELOW_CENTRE: f64 = 4.0;
 
 pub(crate) struct IslandSvg {
     backgrounds: Element,
@@ -70,20 +71,12 @@ impl IslandSvg {
             let title = add(&self.titles, "text", "island-title");
             set_flag(&title, "data-recedes", recedes);
             set(&title, "text-anchor", "middle");
-            set_number(
-                &title,
-                "x",
-                f64::midpoint(island.bounds.left, island.bounds.right),
-            );
-            set_number(&title, "y", island.bounds.top + if compact { 14.0 } else { 21.0 });
-            let text = match (mark.outgoing, mark.has_majority()) {
-                (Some(old), _) => i18n::joint_island(old, (mark.voters, mark.of)),
-                (None, false) if mark.has_other_quorum => i18n::minority(mark.voters, mark.of),
-                (None, has_majority) => i18n::island(mark.voters, mark.of, has_majority),
-            };
-            let (size, text) = fit(&text, if compact { 11.0 } else { 14.0 }, island.bounds.width());
+            let centre = island.title.centre();
+            set_number(&title, "x", centre.x);
+            set_number(&title, "y", centre.y + BASELINE_BELOW_CENTRE);
+            let (size, text) = fitted_title(mark, if compact { 11.0 } else { 14.0 }, island.bounds.width());
             set_number(&title, "font-size", size);
-            title.set_text_content(Some(text));
+            title.set_text_content(Some(&text));
         }
         for (from, to) in layout.walls() {
             set_line(&add(&self.backgrounds, "line", "wall-line"), from, to);
@@ -91,24 +84,38 @@ impl IslandSvg {
     }
 }
 
-/// Returns the font size and the title for an island of this width. A narrow island shows only the count.
-fn fit(title: &str, font: f64, width: f64) -> (f64, &str) {
+/// Returns the font size and the title for an island of this width. A narrow island shows only the counts.
+fn fitted_title(mark: &IslandMark, font: f64, width: f64) -> (f64, String) {
+    let title = match (mark.outgoing, mark.has_majority()) {
+        (Some(old), _) => i18n::joint_island(old, (mark.voters, mark.of)),
+        (None, false) if mark.has_other_quorum => i18n::minority(mark.voters, mark.of),
+        (None, has_majority) => i18n::island(mark.voters, mark.of, has_majority),
+    };
     let size = (width - 4.0) / (count_as_f64(title.chars().count()) * CHAR_WIDTH);
-    match title.split_once(':') {
-        Some((count, _)) if size < FONT_SIZE_MIN => (font, count),
-        _ => (size.min(font), title),
+    match size < FONT_SIZE_MIN {
+        true => (font, i18n::island_counts(mark.outgoing, mark.voters, mark.of)),
+        false => (size.min(font), title),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::fit;
+    use super::{IslandMark, fitted_title};
 
     #[test]
     fn title_of_a_narrow_island_gets_smaller_and_then_shorter() {
+        let mut mark = IslandMark {
+            nodes: Vec::new(),
+            voters: 2,
+            of: 5,
+            outgoing: None,
+            has_other_quorum: false,
+        };
         let title = "2 of 5: cannot commit";
-        assert_eq!(fit(title, 11.0, 150.0), (11.0, title));
-        assert!(matches!(fit(title, 11.0, 110.0), (..10.0, text) if text == title));
-        assert_eq!(fit(title, 11.0, 70.0), (11.0, "2 of 5"));
+        assert_eq!(fitted_title(&mark, 11.0, 150.0), (11.0, title.to_owned()));
+        assert!(matches!(fitted_title(&mark, 11.0, 110.0), (..10.0, text) if text == title));
+        assert_eq!(fitted_title(&mark, 11.0, 70.0), (11.0, "2 of 5".to_owned()));
+        mark.outgoing = Some((1, 3));
+        assert_eq!(fitted_title(&mark, 11.0, 70.0).1, "1/3, 2/5");
     }
 }

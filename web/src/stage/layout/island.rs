@@ -12,6 +12,8 @@ pub struct Island {
     pub nodes: Vec<usize>,
     /// The area of the island.
     pub bounds: Rect,
+    /// The row of its title.
+    pub title: Rect,
 }
 
 /// The walls between islands, each with its two ends.
@@ -41,21 +43,16 @@ pub(crate) fn can_draw(groups: &[Vec<usize>]) -> bool {
     (2..=ISLANDS_MAX).contains(&groups.len())
 }
 
-/// The height of an island's title.
-const fn title(compact: bool) -> f64 {
-    if compact {
-        TITLE_HEIGHT_COMPACT
-    } else {
-        TITLE_HEIGHT
-    }
-}
-
 impl Plan {
     /// Computes the islands and the positions of their nodes.
     pub(crate) fn islands(&self, groups: &[Vec<usize>], area: Rect) -> (Vec<Position>, Vec<Island>) {
         let compact = self.compact;
         let wall = if compact { WALL_WIDTH_COMPACT } else { WALL_WIDTH };
-        let title = title(compact);
+        let title_height = if compact {
+            TITLE_HEIGHT_COMPACT
+        } else {
+            TITLE_HEIGHT
+        };
         let stacked = self.shape == Shape::Stacked;
         let weight = |group: &Vec<usize>| count_as_f64(group.len()) + BASE_WEIGHT;
         let whole: f64 = groups.iter().map(weight).sum();
@@ -71,12 +68,16 @@ impl Plan {
                 Rect::new(from, area.top, upto, area.bottom)
             };
             from = upto + wall;
-            let inner = Rect::new(
-                bounds.left + ISLAND_PADDING,
-                bounds.top + title,
-                bounds.right - ISLAND_PADDING,
-                bounds.bottom - ISLAND_PADDING,
-            );
+            let mut inner = bounds.grown(-ISLAND_PADDING);
+            let mut title = bounds;
+            if stacked {
+                title.bottom = bounds.top + title_height;
+                inner.top = title.bottom;
+            } else {
+                // The lines of both clients come from above, and would cross a title there.
+                title.top = bounds.bottom - title_height;
+                inner.bottom = title.top;
+            }
             for (node, position) in group.iter().zip(self.ring(group.len(), inner)) {
                 if let Some(slot) = positions.get_mut(*node) {
                     *slot = Some(position);
@@ -85,6 +86,7 @@ impl Plan {
             islands.push(Island {
                 nodes: group.clone(),
                 bounds,
+                title,
             });
         }
         (positions.into_iter().flatten().collect(), islands)
@@ -142,7 +144,7 @@ impl Layout {
             .islands
             .iter()
             .find(|island| island.bounds.holds(Rect::around(from, 0.0)));
-        let below_title = island?.bounds.top + title(self.compact) + WALL_CLEARANCE / 2.0;
+        let below_title = island?.title.bottom + WALL_CLEARANCE / 2.0;
         if at.y >= below_title || from.y <= below_title {
             return Some(at);
         }

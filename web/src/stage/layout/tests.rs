@@ -149,6 +149,25 @@ fn label_of_the_second_client_is_clear_of_its_line_and_of_the_islands() {
 }
 
 #[test]
+fn lines_of_both_clients_cross_no_title_of_islands_side_by_side() {
+    for window in [LAB, TOUR, PHONE, (1_366.0, 430.0, 2.0, 2.0, 0.0)] {
+        let mut areas = layout(5, window, &[]).areas;
+        areas.has_second_client = true;
+        let groups = [vec![2, 3, 4], vec![0, 1]];
+        let layout = Layout::new(5, Size::new(window.0, window.1), areas, &groups);
+        assert_eq!(layout.islands.len(), 2, "{window:?}");
+        for (island, is_second) in layout.islands.iter().zip([false, true]) {
+            let port = layout.client_place(is_second).port;
+            for end in island.nodes.iter().map(|node| layout.nodes[*node].centre) {
+                let bend = layout.client_bend(port, end).unwrap_or(port);
+                let is_crossed = island.title.crossed_by(port, bend) || island.title.crossed_by(bend, end);
+                assert!(!is_crossed, "{window:?}");
+            }
+        }
+    }
+}
+
+#[test]
 fn added_node_moves_from_the_middle_to_its_position() {
     let (before, after) = (layout(5, LAB, &[]), layout(6, LAB, &[]));
     assert_eq!(after.between(&before, 1.0).nodes[5].centre, after.nodes[5].centre);
