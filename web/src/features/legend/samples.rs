@@ -14,6 +14,7 @@ use crate::stage::scene::{
 use crate::stage::svg::{add, make, move_to, set, set_line};
 use crate::ui::geometry::{Point, Rect};
 use crate::ui::widgets::select_all;
+use raft_narration::topology::disks::DiskFault;
 use raft_sim::{MessageKind, NodeId, PacketKind, Role, Running};
 use web_sys::Element;
 
@@ -50,24 +51,7 @@ pub const PICTURES: [fn(&Element); 14] = [
         );
     },
     candidate,
-    |svg| {
-        node(
-            svg,
-            24.0,
-            &NodeMark {
-                role: Role::Leader,
-                ..FOLLOWER
-            },
-        );
-        node(
-            svg,
-            76.0,
-            &NodeMark {
-                running: Running::Stopped,
-                ..FOLLOWER
-            },
-        );
-    },
+    states,
     messages,
     cut_link,
     |svg| {
@@ -186,6 +170,24 @@ fn candidate(svg: &Element) {
     let count = add(svg, "g", "count");
     set(&count, "data-hue", "1");
     signs::dots(&count, Point::new(82.0, 0.0), (2, 3), signs::DOT_SPACING);
+}
+
+fn states(svg: &Element) {
+    let leader = NodeMark {
+        role: Role::Leader,
+        ..FOLLOWER
+    };
+    let stopped = NodeMark {
+        running: Running::Stopped,
+        ..FOLLOWER
+    };
+    let with_faulty_disk = NodeMark {
+        disk: Some(DiskFault::Stalled),
+        ..FOLLOWER
+    };
+    node(svg, 14.0, &leader);
+    node(svg, 56.0, &stopped);
+    node(svg, 98.0, &with_faulty_disk);
 }
 
 fn messages(svg: &Element) {

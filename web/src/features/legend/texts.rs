@@ -60,10 +60,13 @@ pub const SIGNS: [(Text, Text); 14] = [
         ),
     ),
     (
-        Text::new("Leader; stopped.", "Leader; gestoppt."),
+        Text::new(
+            "Leader; stopped; slow disk.",
+            "Leader; gestoppt; langsame Platte.",
+        ),
         Text::new(
             "A click stops a node. Another starts it.",
-            "Ein Klick stoppt einen Knoten, der nächste startet ihn.",
+            "Ein Klick stoppt oder startet.",
         ),
     ),
     (
