@@ -196,3 +196,18 @@ test("the search pauses the leader if no node is selected, and the caption tells
   await expect(lab.node(leader)).toHaveAttribute("data-state", "paused");
   await expect(page.locator(".caption-says")).toContainText("Writes resumed after");
 });
+
+test("a comparison shows the whole cost of each run, and one envelope for a write", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  const { leader } = await openTraffic(lab, "1/2");
+  await lab.nodeCommand(leader, "slow-disk");
+  await lab.pauseAfter(1_000);
+  await lab.choose("what-if-pre-vote");
+  await lab.choose("compare");
+  const cost = page.locator('[data-side="other"] .pane-head').getByText(/no writes for/);
+  expect(await cost.evaluate((line) => line.scrollWidth - line.clientWidth), "pixels that are cut off").toBe(0);
+  const envelope = '[data-side="other"] [data-message][data-cargo="uncommitted"]';
+  await lab.stepUntil("body", envelope);
+  await lab.stepUntil(envelope);
+  await expect(page.locator(envelope)).toHaveCount(1);
+});

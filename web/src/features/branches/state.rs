@@ -180,13 +180,17 @@ impl Comparison {
             Side::Other => (other_title, history.other_run(), "other", texts::VIEW_ONLY),
         };
         let shown = compare.side == side;
+        // A narrow heading cuts off the end of this line, so the cost comes first.
+        let mut facts = Vec::from_iter(run.and_then(cost));
+        facts.push(status.into());
+        facts.extend(shown.then(|| texts::SHOWN_IN_PANELS.into()));
         html! {
             <header class="pane-head">
                 <button type="button" class="button quiet-button" data-command="show-side" data-value={name}
                         aria-pressed={if shown { "true" } else { "false" }}
                         onclick={self.send.reform(move |_| Msg::Show(side))}>
-                    <b>{ title }{ for run.and_then(cost).map(|cost| format!(" \u{b7} {cost}")) }</b>
-                    <small>{ status }{ if shown { format!(" \u{b7} {}", texts::SHOWN_IN_PANELS) } else { String::new() } }</small>
+                    <b>{ title }</b>
+                    <small>{ facts.join(" \u{b7} ") }</small>
                 </button>
                 if side == Side::Other {
                     <button type="button" class="button" data-command="act-here"

@@ -156,6 +156,14 @@ impl Scene {
         if !lab.playing() || speed.slower_than(READABLE_SPEED) {
             scene.cargo = Payload::of_all(cluster);
         }
+        // In the small rings of a comparison, a node's envelopes would cover each other. One speaks for those like it.
+        if lab.history().compared().is_some() {
+            let all = scene.cargo.clone();
+            let first = |from, payload: &Payload| {
+                (all.iter()).find_map(|(name, same)| (name.from == from && same == payload).then_some(*name))
+            };
+            (scene.cargo).retain(|(name, payload)| first(name.from, payload) == Some(*name));
+        }
         scene
     }
 
