@@ -10,6 +10,7 @@ use crate::conditions::presets::Preset;
 use crate::conditions::rule::Rule;
 use crate::conditions::usual::UsualConditions;
 use crate::conditions::{sets_conditions, starts_writing};
+use crate::nouns::plain;
 use crate::story::about::About;
 use crate::story::texts::{TIMERS, YOU};
 use raft_sim::{Action, DiskSettings, EventKind, Instant, Micros, NodeId, Record, Settings, Term};
@@ -312,7 +313,7 @@ impl UserAction {
         } else {
             texts::scripted(&self.action, self.count)
         };
-        if why == format!("{subject} {says}") {
+        if plain(&why) == plain(&format!("{subject} {says}")) {
             why.clear();
         }
         LineContent {

@@ -630,3 +630,16 @@ fn story_explains_why_no_leader_lasts_on_a_slow_network() {
     story.play(3_000);
     assert_explains(&story, "no leader can last");
 }
+
+#[test]
+fn action_of_a_script_is_not_told_again_as_its_own_reason() {
+    let mut story = Fixture::new(Settings::plain(), 7);
+    let node = story.leader();
+    let settings = crate::topology::disks::SLOW;
+    story.run.act(Action::SetDisk { node, settings }).unwrap();
+    let leader = raft_sim::node_name(node);
+    assert_eq!(
+        story.until(&format!("{leader}'s disk takes 200 ms for each write")),
+        format!("{leader} confirms a write only once its own disk has it")
+    );
+}
