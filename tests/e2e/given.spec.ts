@@ -90,6 +90,14 @@ test("on a phone the editor leaves the board in sight, and makes way for a proof
   await expect(field(lab)).toHaveValue(FIGURE_7);
 });
 
+test("on a phone the whole answer about safe entries is in sight", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await page.goto("./#logs");
+  await lab.command("which-are-safe").click();
+  await expect(page.locator(".caption-why")).toContainText("Choose any entry");
+  await expect(page.locator(".caption-why")).toBeInViewport({ ratio: 1 });
+});
+
 test("undo brings back the table that an example has replaced", long, async ({ lab, page }) => {
   await page.goto("./#logs/1");
   await field(lab).fill("1 2\n1");
