@@ -892,14 +892,15 @@ const AREAS: Record<string, Checks> = {
       await user.press("end-clip");
       await shows(page, "[data-filming]", 0);
     },
-    "keep-moment field:moment drop-moment save-moments play-moments": async ({ user, page }) => {
+    "keep-moment field:moment field:lesson-title drop-moment save-moments play-moments": async ({ user, page }) => {
       await user.press("keep-moment");
       await keys(page, "[", "a");
       await user.press("keep-moment");
       await shows(page, '[data-moments="2"]');
       await user.press("drop-moment");
       await user.write("field:moment", "All calm");
-      expect((await download(page, () => user.press("save-moments"))).bytes.toString()).toMatch(/wait: event 122 .*\ndone: All calm/);
+      await user.write("field:lesson-title", "Week 7");
+      expect((await download(page, () => user.press("save-moments"))).bytes.toString()).toMatch(/title: Week 7\n[^]*wait: event 122 .*\ndone: All calm/);
       await user.press("play-moments");
       await user.press("course-continue");
       await says(page, "[data-tour] [data-caption]", "All calm");

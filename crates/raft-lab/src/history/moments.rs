@@ -4,10 +4,12 @@
 mod tests;
 
 use crate::history::History;
+use crate::history::branches::BRANCHES_MAX;
 use raft_lessons::{Caption, Chapter, Lesson};
 use raft_narration::i18n::{self, Text};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Instant};
+use std::iter::successors;
 
 /// The text of a moment is kept up to this length.
 pub const TEXT_CHARS_MAX: usize = 1_000;
@@ -17,7 +19,8 @@ const PLAYED_MILLIS_MAX: u64 = 2_000;
 const STOP_WALL_MILLIS: u64 = 10_000;
 const SLOWNESS_MAX: u64 = 50;
 
-const TITLE: Text = Text::new("Moments of a run", "Momente eines Laufs");
+/// The title of a lesson whose run has no name.
+pub const TITLE: Text = Text::new("Moments of a run", "Momente eines Laufs");
 const SUMMARY: Text = Text::new(
     "You have seen what happened in this run.",
     "Du hast gesehen, was in diesem Lauf geschah.",
@@ -79,14 +82,28 @@ impl History {
         self.moments().len() < Chapter::STOPS_MAX
     }
 
-    /// Changes the text of a moment; an empty text removes the moment.
+    /// Changes the text of a moment, also in the branches that share it. An empty text removes it, only from this branch.
     pub fn set_moment_text(&mut self, number: usize, says: &str) {
         let mut moments = self.moments().to_vec();
-        if let Some(moment) = moments.get_mut(number) {
-            moment.says = on_one_line(says);
+        let Some(moment) = moments.get(number) else {
+            return;
+        };
+        let says = on_one_line(says);
+        if says.is_empty() {
+            moments.remove(number);
+            self.branches.set_moments(moments);
+        } else {
+            self.branches.reword_moment(moment, &says, &self.run);
         }
-        moments.retain(|moment| !moment.says.is_empty());
-        self.branches.set_moments(moments);
+    }
+
+    /// Returns the name that the user has given to this branch, or else to the nearest one from which it has split off.
+    pub fn lesson_title(&self) -> Option<&str> {
+        let current = self.branches.get(self.branches.current());
+        let line = successors(current, |branch| self.branches.get(branch.parent?.0));
+        // Damaged storage can make a branch its own ancestor.
+        line.take(BRANCHES_MAX)
+            .find_map(|branch| branch.custom_name.as_deref())
     }
 
     /// Keeps the current moment with this caption. Returns `false` if it is kept already, or if there are too many.
@@ -112,7 +129,8 @@ impl History {
         let event = None;
         let link = Link { recording, event }.to_fragment();
         let link = link.map_err(|error| i18n::error_text(&error))?;
-        let mut text = format!("chapter: kept-moments\ntitle: {TITLE}\nsummary: {SUMMARY}\nrun: {link}\n");
+        let title = Caption::escaped(self.lesson_title().unwrap_or(TITLE.now()));
+        let mut text = format!("chapter: kept-moments\ntitle: {title}\nsummary: {SUMMARY}\nrun: {link}\n");
         let first_event = self.run.copy_at(self.run.start()).cluster().journal().end();
         let mut played = 0;
         for (number, moment) in (1..).zip(self.moments()) {

@@ -9,7 +9,8 @@ use crate::i18n;
 use crate::ui::icons::Icon;
 use crate::ui::widgets::TextField;
 use raft_lab::Lab;
-use raft_lab::history::moments::{TEXT_CHARS_MAX, excess_words};
+use raft_lab::history::branches::NAME_CHARS_MAX;
+use raft_lab::history::moments::{TEXT_CHARS_MAX, TITLE, excess_words};
 use raft_lab::modes::place::Place;
 use raft_lessons::{Caption, LessonLink};
 use raft_narration::format::seconds;
@@ -25,6 +26,8 @@ pub enum Annotation {
     KeepMoment,
     /// Change the text of the moment with this index. An empty text removes the moment.
     SetText(usize, String),
+    /// Name the run, and so its lesson.
+    Title(String),
     /// Play the moments as a lesson.
     Play,
     /// Save the moments as a lesson file.
@@ -39,6 +42,11 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
         }
         Annotation::SetText(number, says) => {
             lab.change(|parts, _| parts.history.set_moment_text(number, &says));
+            return Request::Annotated.into();
+        }
+        Annotation::Title(title) => {
+            let branch = lab.branches().current();
+            lab.change(|parts, _| parts.history.rename_branch(branch, &title));
             return Request::Annotated.into();
         }
         Annotation::KeepMoment if lab.keep_moment() => {
@@ -104,6 +112,9 @@ pub fn annotations_view(page: &Page, send: &Callback<Annotation>) -> Html {
                            placeholder={words::NOTE_EXAMPLE.now()} onchange={written(|_, text| Annotation::Note(text), 0)} /></label>
             <p class="quiet">{ words::MOMENTS_HELP.now() }</p>
             if !moments.is_empty() {
+                <label class="note-field"><span>{ words::LESSON_TITLE.now() }</span>
+                    <TextField name="lesson-title" max_length={NAME_CHARS_MAX} value={page.lab.history().lesson_title().unwrap_or_default().to_owned()}
+                               placeholder={TITLE.now()} onchange={written(|_, text| Annotation::Title(text), 0)} /></label>
                 <ol class="moments" data-moments={moments.len().to_string()}>
                     { for moments.iter().enumerate().map(|(number, moment)| html! {
                         <li key={moment.event.0}>

@@ -120,6 +120,7 @@ pub const MOMENTS_HELP: Text = Text::new(
     "The note is shared with the link and the embed code. To build a lesson, keep moments while the run plays (key *) and write a sentence for each. The link above has no moments: play the lesson, and share that.",
     "Die Notiz wird mit dem Link und dem Einbettcode geteilt. Für eine Lektion merk dir Momente, während der Lauf abgespielt wird (Taste *), und schreib zu jedem einen Satz. Der Link oben enthält keine Momente: Spiel die Lektion ab und teile sie dann.",
 );
+pub const LESSON_TITLE: Text = Text::new("Title", "Titel");
 pub const KEEP_MOMENT: Text = Text::new("Keep this moment", "Moment merken");
 pub const PLAY_MOMENTS: Text = Text::new("Play as a lesson", "Als Lektion abspielen");
 pub const SAVE_MOMENTS: Text = Text::new("Save as a lesson", "Als Lektion sichern");

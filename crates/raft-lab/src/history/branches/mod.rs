@@ -356,6 +356,20 @@ impl Branches {
         }
     }
 
+    /// Changes the text of a moment of the `current` run, in each branch that has the same course up to there.
+    pub(crate) fn reword_moment(&mut self, moment: &Moment, says: &str, current: &Run) {
+        for branch in &mut self.all {
+            let run = branch.run.as_deref().unwrap_or(current);
+            let has_parted = divergence(run, current).is_some_and(|parting| parting.at.at < moment.at);
+            if start_alike(run, current)
+                && !has_parted
+                && let Some(copy) = branch.moments.iter_mut().find(|copy| *copy == moment)
+            {
+                says.clone_into(&mut copy.says);
+            }
+        }
+    }
+
     /// Renames a branch. An empty name restores the default one.
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
         let name = sanitize_name(name);

@@ -17,6 +17,7 @@ enum Move {
     Back(u64),
     Toggle(u32),
     Keep(String),
+    Name(String),
 }
 
 fn any_move() -> impl Strategy<Value = Move> {
@@ -31,6 +32,7 @@ fn any_move() -> impl Strategy<Value = Move> {
         1 => Just(Move::Step),
         1 => (0..200_000_u64).prop_map(Move::Back),
         2 => (1..=3_u32).prop_map(Move::Toggle),
+        1 => text.clone().prop_map(Move::Name),
         5 => text.prop_map(Move::Keep),
     ]
 }
@@ -45,6 +47,7 @@ fn make(lab: &mut Lab, one: &Move) {
             _ = lab.act(Action::Stop { node }) || lab.act(Action::Restart { node });
         }
         Move::Keep(text) => _ = lab.change(|parts, _| parts.history.keep_moment(text)),
+        Move::Name(text) => lab.change(|parts, _| parts.history.rename_current(text)),
     }
 }
 
@@ -71,7 +74,10 @@ proptest! {
         let Ok(raft_lessons::Opened::Lesson(text)) = raft_lessons::Opened::read(text.as_bytes()) else {
             panic!("{text}");
         };
-        let (mut guide, mut run) = Guide::new(Chapter::parse(&text).unwrap(), None).unwrap();
+        let chapter = Chapter::parse(&text).unwrap();
+        let title = lab.history().lesson_title().unwrap_or(TITLE.now());
+        prop_assert_eq!(chapter.title.plain(Language::English), title);
+        let (mut guide, mut run) = Guide::new(chapter, None).unwrap();
         guide.begin(&mut run).unwrap();
         for moment in lab.history().moments() {
             if guide.progress() != Progress::Done {
@@ -120,6 +126,29 @@ fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
         lab.switch_back();
         assert_eq!(texts(&lab), ["one", "two"]);
     }
+}
+
+#[test]
+fn branches_share_the_title_and_each_edit_of_a_shared_moment_but_not_its_removal() {
+    let mut lab = lab(7);
+    for one in [
+        Move::Wait(400_000),
+        Move::Keep("one".into()),
+        Move::Wait(400_000),
+        Move::Keep("two".into()),
+        Move::Name("Log [repair]".into()),
+        Move::Wait(400_000),
+        Move::Back(100_000),
+        Move::Toggle(2),
+    ] {
+        make(&mut lab, &one);
+    }
+    lab.change(|parts, _| parts.history.set_moment_text(0, "first"));
+    lab.change(|parts, _| parts.history.set_moment_text(1, ""));
+    assert_eq!(texts(&lab), ["first"]);
+    assert_eq!(lab.history().lesson_title(), Some("Log [repair]"));
+    lab.switch_back();
+    assert_eq!(texts(&lab), ["first", "two"]);
 }
 
 #[test]
