@@ -26,6 +26,7 @@ pub const GO_THERE: Text = Text::new("Go to this moment", "Zu diesem Zeitpunkt g
 
 pub const IS_TRUE: Text = Text::new("is true", "ist wahr");
 pub const IS_FALSE: Text = Text::new("is false", "ist falsch");
+pub const IS_OFF: Text = Text::new("off", "aus");
 
 // ---- inspector ----
 

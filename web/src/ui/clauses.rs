@@ -15,6 +15,7 @@ pub fn clauses(rows: &[ClauseRow], formula: fn(&str) -> Html) -> Html {
 fn clause(row: &ClauseRow, formula: fn(&str) -> Html) -> Html {
     let values = row.evaluated.as_ref().map(|(values, result)| {
         let mark = match result {
+            _ if row.is_off => html! { <span class="clause-off">{ i18n::IS_OFF.now() }</span> },
             Value::Bool(true) => sign("sign sign-holds", Icon::Tick, i18n::IS_TRUE.now()),
             Value::Bool(false) => sign("sign sign-broken", Icon::Cross, i18n::IS_FALSE.now()),
             number if *values == rule_value(*number) => Html::default(),
@@ -22,7 +23,11 @@ fn clause(row: &ClauseRow, formula: fn(&str) -> Html) -> Html {
         };
         html! { <span class="clause-values" data-value={rule_value(*result)}>{ values }{ mark }</span> }
     });
-    let tag = if row.is_edited { "mark" } else { "span" };
+    let tag = match row {
+        ClauseRow { is_off: true, .. } => "s",
+        ClauseRow { is_edited: true, .. } => "mark",
+        _ => "span",
+    };
     // A long clause is easiest to read if it breaks before its second alternative.
     let (first, rest) = row
         .text

@@ -14,7 +14,7 @@ use raft_sim::edits::{Decision, Name, RuleName, Value, decision_behind, rule_beh
 use raft_sim::raft::RoleReason;
 use raft_sim::raft::{AppendSource, VoteRefusal};
 use raft_sim::{
-    Event, EventId, EventKind, Instant, Journal, MessageKind, PacketKind, Record, Role, Run, story,
+    Cluster, Event, EventId, EventKind, Instant, Journal, MessageKind, PacketKind, Record, Role, Run, story,
 };
 
 /// How far the journal is searched for the event of a rule.
@@ -154,13 +154,19 @@ pub struct ClauseRow {
     pub evaluated: Option<(String, Value)>,
     /// `true` unless the paper's rule has this clause, too.
     pub is_edited: bool,
+    /// `true` if a switch is off, so that the node does not follow this clause.
+    pub is_off: bool,
 }
 
 /// Returns the clauses of an expression, evaluated on the values of a decision.
-pub fn clause_rows(expression: &raft_sim::edits::Expression, decision: Option<&Decision>) -> Vec<ClauseRow> {
+pub fn clause_rows(
+    cluster: &Cluster,
+    expression: &raft_sim::edits::Expression,
+    decision: Option<&Decision>,
+) -> Vec<ClauseRow> {
     let paper = raft_sim::edits::Expression::of_paper(expression.rule());
     let (old, clauses) = (paper.clauses(), expression.clauses());
-    let rows = clauses.iter().map(|clause| ClauseRow {
+    let rows = clauses.iter().enumerate().map(|(position, clause)| ClauseRow {
         text: format!("{} {}", clause.joiner, clause.text).trim().to_owned(),
         evaluated: decision.map(|decision| {
             let values = clause.with_values(&decision.inputs, &|_, value| story::rule_value(value));
@@ -173,6 +179,7 @@ pub fn clause_rows(expression: &raft_sim::edits::Expression, decision: Option<&D
             (values.to_owned(), clause.evaluate(&decision.inputs))
         }),
         is_edited: !old.iter().any(|old| old.is_same_as(clause)),
+        is_off: switches::is_clause_off(cluster, expression.rule(), position),
     });
     rows.collect()
 }

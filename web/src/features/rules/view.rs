@@ -62,7 +62,11 @@ impl RulesPanel {
                 .as_ref()
                 .is_none_or(|decision| is_current(&decision.text))
         });
-        let rows = clause_rows(&expression, reading.and_then(|reading| reading.decision.as_ref()));
+        let rows = clause_rows(
+            page.lab.cluster(),
+            &expression,
+            reading.and_then(|reading| reading.decision.as_ref()),
+        );
         html! { <>
             <p class="rule-event">
                 if let Some(reading) = reading {

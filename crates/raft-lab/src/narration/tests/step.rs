@@ -166,11 +166,15 @@ fn step_names_a_switch_that_is_off() {
     let mut settings = default_run::settings();
     settings.rules.one_vote_per_term = false;
     let mut lab = Lab::new(settings, 1, Speed::default()).unwrap();
-    let vote = text(&press_until(&mut lab, "votes for").pop().unwrap());
+    let vote = press_until(&mut lab, "votes for").pop().unwrap();
     assert!(
-        vote.contains("note: Switched off: a node votes") && vote.contains("may decide otherwise"),
-        "{vote}"
+        text(&vote).contains("note: Switched off: a node votes"),
+        "{}",
+        text(&vote)
     );
+    let clauses = vote.checks.iter().flat_map(|check| &check.clauses);
+    let off = Vec::from_iter(clauses.filter(|clause| clause.is_off).map(|clause| &clause.text));
+    assert_eq!(off, ["and (votedFor == none or votedFor == candidateId)"]);
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! The switches that the page offers. Each has a card in Break Raft, which shows what it breaks.
 
+use raft_sim::Cluster;
 use raft_sim::edits::RuleName;
-use raft_sim::mutants::Mutant;
+use raft_sim::mutants::{Mutant, off_in};
 
 /// The switch, its card, and the rule of figure 2 under which it is listed. The cards themselves load later.
 #[rustfmt::skip]
@@ -36,6 +37,28 @@ const OFFERED: &[(&str, &str, Option<RuleName>)] = &[
     ("joint_needs_both_majorities", "one-majority", None),
     ("change_waits_for_own_term", "single-server-bug", None),
 ];
+
+/// The switches that take a clause out of the paper's rule, each with the position of that clause.
+const CLAUSES: &[(&str, RuleName, usize)] = &[
+    ("one_vote_per_term", RuleName::Vote, 1),
+    ("vote_checks_log", RuleName::Vote, 2),
+    ("log_compared_by_term", RuleName::Vote, 2),
+    ("log_compared_by_index", RuleName::Vote, 2),
+    ("election_needs_majority", RuleName::Win, 0),
+    ("stale_appends_refused", RuleName::Accept, 0),
+    ("append_checks_previous_term", RuleName::Accept, 1),
+    ("truncates_conflicts", RuleName::Delete, 0),
+    ("truncates_only_on_conflict", RuleName::Delete, 0),
+    ("commit_needs_majority", RuleName::Commit, 0),
+    ("commit_only_own_term", RuleName::Commit, 1),
+    ("commit_capped_at_match", RuleName::Follow, 0),
+];
+
+/// Returns `true` if a switch keeps the nodes from following this clause of a rule. Edits overrule the switches.
+pub(super) fn is_clause_off(cluster: &Cluster, rule: RuleName, position: usize) -> bool {
+    let takes_it_out = |switch: &Mutant| CLAUSES.contains(&(switch.name, rule, position));
+    !cluster.is_edited() && off_in(cluster.settings()).any(takes_it_out)
+}
 
 fn row(switch: &Mutant) -> Option<(&'static str, Option<RuleName>)> {
     let (_, card, rule) = OFFERED.iter().find(|(name, ..)| *name == switch.name)?;

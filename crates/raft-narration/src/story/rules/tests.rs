@@ -89,7 +89,11 @@ fn sentence_about_a_candidate_opens_the_vote_for_it() {
     let (_, vote) = told_by(run.cluster().journal(), event).unwrap();
     let reading = Reading::of(&run, vote.unwrap()).unwrap();
     assert!(reading.title.ends_with(" votes for B in term 1"), "{reading:?}");
-    let rows = clause_rows(&Expression::of_paper(RuleName::Vote), reading.decision.as_ref());
+    let rows = clause_rows(
+        run.cluster(),
+        &Expression::of_paper(RuleName::Vote),
+        reading.decision.as_ref(),
+    );
     let values: Vec<_> = rows.into_iter().map(|row| row.evaluated.unwrap().0).collect();
     assert_eq!(
         values,

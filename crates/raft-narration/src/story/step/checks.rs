@@ -22,7 +22,11 @@ pub struct Check {
 
 /// Returns at most one check of each rule, in the order in which the node has asked them.
 pub(super) fn list(facts: &Facts<'_>) -> Vec<Check> {
-    let mut checks = Vec::from_iter(decisions(facts).into_iter().filter_map(of_decision));
+    let mut checks = Vec::from_iter(
+        decisions(facts)
+            .into_iter()
+            .filter_map(|decision| of_decision(facts, decision)),
+    );
     let is_new = |check: &Check, checks: &[Check]| checks.iter().all(|other| other.rule != check.rule);
     if let Some(check) = of_terms(facts).filter(|check| is_new(check, &checks)) {
         checks.insert(0, check);
@@ -76,7 +80,7 @@ fn decisions<'a>(facts: &Facts<'a>) -> Vec<&'a Decision> {
     chosen
 }
 
-fn of_decision(decision: &Decision) -> Option<Check> {
+fn of_decision(facts: &Facts<'_>, decision: &Decision) -> Option<Check> {
     let rule = decision.rule;
     let mut title = story::rule_title(language(), rule).to_owned();
     for name in [Name::N, Name::Index] {
@@ -87,7 +91,11 @@ fn of_decision(decision: &Decision) -> Option<Check> {
     Some(Check {
         rule,
         title,
-        clauses: clause_rows(&Expression::parse(rule, &decision.text).ok()?, Some(decision)),
+        clauses: clause_rows(
+            facts.cluster,
+            &Expression::parse(rule, &decision.text).ok()?,
+            Some(decision),
+        ),
         decision: Some(decision.clone()),
     })
 }
@@ -97,6 +105,7 @@ fn clause(text: &str, values: String, holds: bool) -> ClauseRow {
         text: text.to_owned(),
         evaluated: Some((values, Value::Bool(holds))),
         is_edited: false,
+        is_off: false,
     }
 }
 

@@ -4,6 +4,8 @@ mod caption;
 mod omissions;
 
 use raft_narration::story::deviates;
+use raft_narration::story::rules::ClauseRow;
+use raft_narration::story::rules::switches::card_of;
 use raft_narration::story::step::{Check, Step};
 use raft_sim::edits::{Name, RuleName, Value};
 use raft_sim::mutants::off_in;
@@ -198,8 +200,16 @@ impl Judge {
                     .iter()
                     .any(|state| input(name).number() == Some(number(&value(state, text))))
             });
-            let is_overruled =
-                off_in(cluster.settings()).any(|switch| switches_of(check.rule).contains(&switch.name));
+            // A switch that the page offers must strike a clause, and each clause that says no to what the node has done.
+            let says_no = |clause: &ClauseRow| matches!(clause.evaluated, Some((_, Value::Bool(false))));
+            let is_struck = check.clauses.iter().any(|clause| clause.is_off)
+                && check
+                    .clauses
+                    .iter()
+                    .all(|clause| clause.is_off || !says_no(clause));
+            let is_overruled = off_in(cluster.settings()).any(|switch| {
+                switches_of(check.rule).contains(&switch.name) && (is_struck || card_of(switch).is_none())
+            });
             if !(has_true_values && (is_right || is_overruled)) {
                 return Err(format!(
                     "{} gives {shown}, but the node did otherwise",
