@@ -3,6 +3,7 @@
 //!
 //! The text contains the branches as recordings. Invalid text is ignored.
 
+use crate::history::Note;
 use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch};
 use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
@@ -21,8 +22,10 @@ const PREFERS: &str = "\nprefers ";
 pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 /// Begins the line of a moment, which follows that of its branch.
 const MOMENT: &str = "m ";
-/// Begins the line of the note, which follows the branches.
+/// Begins the line of the user's note, which follows the branches.
 const NOTE: &str = "n ";
+/// The same for the note of a link or a file.
+const OPENED_NOTE: &str = "o ";
 /// Maximum total length of all saved recordings, in characters.
 pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -47,7 +50,7 @@ pub struct SavedRun {
     pub current: usize,
     /// All branches that fit into the size limit.
     pub branches: Vec<SavedBranch>,
-    note: String,
+    note: Note,
     keeps_rules: bool,
     preferred_variant: Option<Variant>,
     pub(crate) keeps_failing: bool,
@@ -113,7 +116,8 @@ pub(crate) fn write(
         }
     }
     if !history.note().is_empty() {
-        text.extend(["\n", NOTE, &on_one_line(history.note())]);
+        let mark = if history.note.is_own { NOTE } else { OPENED_NOTE };
+        text.extend(["\n", mark, &on_one_line(history.note())]);
     }
     if let Some(variant) = history.preferred_variant {
         text.extend([PREFERS, variant.name()]);
@@ -154,7 +158,7 @@ impl SavedRun {
             });
         }
         parts.history.replace_all(run, Branches::restore(restored));
-        parts.history.set_note(self.note);
+        parts.history.note = self.note;
         parts.history.keeps_rules = self.keeps_rules;
         parts.history.preferred_variant = self.preferred_variant;
         parts.playback.play(self.playing);
@@ -186,13 +190,16 @@ impl SavedRun {
         let current = head.next()?.parse().ok()?;
         let address = head.next().unwrap_or_default().to_owned();
         let mut branches: Vec<SavedBranch> = Vec::new();
-        let mut note = String::new();
+        let mut note = Note::default();
         for line in lines {
-            match line.strip_prefix(MOMENT) {
-                None if line.starts_with(NOTE) => note = on_one_line(&line[NOTE.len()..]),
-                Some(line) => branches.last_mut()?.moments.push(moment(line)?),
-                None if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
-                None => branches.push(branch(line)?),
+            match line.split_at_checked(NOTE.len())? {
+                (mark @ (NOTE | OPENED_NOTE), text) => {
+                    note.text = on_one_line(text);
+                    note.is_own = mark == NOTE;
+                }
+                (MOMENT, rest) => branches.last_mut()?.moments.push(moment(rest)?),
+                _ if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
+                _ => branches.push(branch(line)?),
             }
         }
         branches.get(current)?;

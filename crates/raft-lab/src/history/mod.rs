@@ -26,6 +26,14 @@ pub struct Wall {
     pub pairs: Vec<(NodeId, NodeId)>,
 }
 
+/// A text for people who open a link to the run. It may be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Note {
+    pub(crate) text: String,
+    /// `false` for the note of a link or a file that was opened, which goes when the run changes.
+    pub(crate) is_own: bool,
+}
+
 #[derive(Debug)]
 pub struct History {
     /// The run of the current branch.
@@ -33,8 +41,7 @@ pub struct History {
     branches: Branches,
     compare: Option<Compare>,
     wall: Option<Wall>,
-    /// For people who open a link to the run.
-    note: String,
+    pub(crate) note: Note,
     /// The user's own run and branches, while a lesson has set them aside.
     own: Option<set_aside::OwnRuns>,
     /// `true` from the replacement of the run until the views have followed it.
@@ -52,7 +59,7 @@ impl History {
             branches: Branches::default(),
             compare: None,
             wall: None,
-            note: String::new(),
+            note: Note::default(),
             own: None,
             is_new_run: false,
             keeps_rules: false,
@@ -78,12 +85,22 @@ impl History {
 
     /// Returns the note for links, which may be empty.
     pub fn note(&self) -> &str {
-        &self.note
+        &self.note.text
     }
 
-    /// Sets the note; an empty one removes it.
-    pub fn set_note(&mut self, note: String) {
-        self.note = note;
+    /// Sets the user's own note; an empty one removes it.
+    pub fn set_note(&mut self, text: String) {
+        let is_own = !text.is_empty();
+        self.note = Note { text, is_own };
+    }
+
+    pub(crate) fn show_opened_note(&mut self, text: String) {
+        self.note = Note { text, is_own: false };
+    }
+
+    /// Returns `true` if the user has written a note or kept a moment.
+    pub(crate) fn is_annotated(&self) -> bool {
+        self.note.is_own || self.has_moments()
     }
 
     pub fn now(&self) -> Instant {
@@ -185,7 +202,7 @@ impl History {
             || is(default_run::SEED, default_run::settings());
         // The bare address runs figure 2 without anyone choosing it.
         let has_chosen = self.preferred_variant.is_some() && !default_run::is_of(cluster);
-        !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen || self.has_moments()
+        !usual || self.has_acted() || self.branches.all().len() > 1 || has_chosen || self.is_annotated()
     }
 
     pub(crate) fn has_acted(&self) -> bool {

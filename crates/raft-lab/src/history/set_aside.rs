@@ -17,7 +17,7 @@ pub(super) struct OwnRuns {
     /// All other branches belong to lessons.
     branches: Vec<BranchId>,
     wall: Option<Wall>,
-    note: String,
+    note: super::Note,
     look: Option<Look>,
 }
 

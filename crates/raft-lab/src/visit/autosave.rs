@@ -101,7 +101,7 @@ impl Autosave {
     /// Returns `false` if the run is worth keeping and could not be stored.
     pub(super) fn write(&self, lab: &Lab) -> bool {
         let is_plain = !lab.history().is_worth_keeping()
-            || lab.modes().opening.is_untouched_intro(lab.history()) && !lab.history().has_moments();
+            || lab.modes().opening.is_untouched_intro(lab.history()) && !lab.history().is_annotated();
         // The lab was saved when the lesson began.
         if !self.enabled
             || self.last.is_some()

@@ -100,7 +100,6 @@ impl Visit {
             lesson: None,
             autoplay: start.embed.as_ref().map(|embed| embed.autoplay),
             has_looked: false,
-            has_note_of_file: false,
             of_file: None,
             loading: None,
             loaded: None,

@@ -522,9 +522,12 @@ impl Visit {
         {
             self.runs.lesson = Some(lesson.text);
         }
-        self.lab
-            .change(|parts, _| parts.history.set_note(Link::note_in(link).unwrap_or_default()));
-        if !self.lab.history().has_run_of(&recording) || self.is_starting() && !is_return {
+        let has_run = self.lab.history().has_run_of(&recording);
+        if !(has_run && self.lab.history().note.is_own) {
+            let note = Link::note_in(link).unwrap_or_default();
+            self.lab.change(|parts, _| parts.history.show_opened_note(note));
+        }
+        if !has_run || self.is_starting() && !is_return {
             return self.runs.open(recording, event, &mut self.lab);
         }
         self.lab.end_opening();

@@ -42,8 +42,6 @@ pub struct Runs {
     pub(super) has_looked: bool,
     /// The note and the step of the file that is being loaded.
     pub(super) of_file: Option<(String, bool)>,
-    /// `true` while the note is that of a file. Like a link's, it goes when the run changes.
-    pub(super) has_note_of_file: bool,
     pub(super) loading: Option<Box<Loading>>,
     pub(super) loaded: Option<Loaded>,
     pub(super) host: Rc<dyn Host>,
@@ -93,7 +91,9 @@ impl Runs {
     }
 
     pub(super) fn unlink(&mut self, lab: &mut Lab) {
-        if self.link.take().is_some() | std::mem::take(&mut self.has_note_of_file) {
+        self.link = None;
+        let note = &lab.history().note;
+        if !note.is_own && !note.text.is_empty() {
             lab.change(|parts, _| parts.history.set_note(String::new()));
         }
     }
@@ -239,8 +239,7 @@ impl Runs {
         }
         self.show_linked_step(lab);
         if let Some((note, shows_step)) = self.of_file.take() {
-            self.has_note_of_file = !note.is_empty();
-            lab.change(|parts, _| parts.history.set_note(note));
+            lab.change(|parts, _| parts.history.show_opened_note(note));
             if shows_step {
                 lab.show_step();
             }
