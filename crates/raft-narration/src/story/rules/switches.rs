@@ -54,10 +54,14 @@ const CLAUSES: &[(&str, RuleName, usize)] = &[
     ("commit_capped_at_match", RuleName::Follow, 0),
 ];
 
-/// Returns `true` if a switch keeps the nodes from following this clause of a rule. Edits overrule the switches.
-pub(super) fn is_clause_off(cluster: &Cluster, rule: RuleName, position: usize) -> bool {
+/// Returns `true` if a switch keeps the nodes from following this clause of a rule.
+pub(crate) fn is_clause_off(cluster: &Cluster, rule: RuleName, position: usize) -> bool {
     let takes_it_out = |switch: &Mutant| CLAUSES.contains(&(switch.name, rule, position));
-    !cluster.is_edited() && off_in(cluster.settings()).any(takes_it_out)
+    off_in(cluster.settings()).any(takes_it_out)
+}
+
+pub(crate) fn takes_out_clause(switch: &Mutant) -> bool {
+    CLAUSES.iter().any(|(name, ..)| *name == switch.name)
 }
 
 fn row(switch: &Mutant) -> Option<(&'static str, Option<RuleName>)> {

@@ -3,6 +3,7 @@
 use super::majority::{Count, JointCount};
 use super::{Facts, texts};
 use crate::i18n::{self, language};
+use crate::story::rules::switches::is_clause_off;
 use crate::story::rules::{ClauseRow, clause_rows};
 use raft_sim::edits::{Decision, Expression, Name, RuleName, Value};
 use raft_sim::raft::{DropReason, VoteRefusal};
@@ -142,8 +143,11 @@ fn of_terms(facts: &Facts<'_>) -> Option<Check> {
 
 fn of_joint_count(facts: &Facts<'_>) -> Option<Check> {
     let counted = JointCount::of(facts)?;
-    let majority = |text, count: Count| {
-        clause(
+    let rule = counted.entry.map_or(RuleName::Win, |_| RuleName::Commit);
+    let counts_each = facts.cluster.settings().rules.joint_needs_both_majorities;
+    let majority = |text, count: Count| ClauseRow {
+        is_off: !counts_each || is_clause_off(facts.cluster, rule, 0),
+        ..clause(
             text,
             format!("{} > {} / 2", count.yes, count.voters),
             count.is_majority(),
@@ -169,11 +173,14 @@ fn of_joint_count(facts: &Facts<'_>) -> Option<Check> {
         clauses: vec![
             majority("oldCopies > oldNodes / 2", counted.old),
             majority("and newCopies > newNodes / 2", counted.new),
-            clause(
-                "and log[N].term == currentTerm",
-                format!("{term} == {}", core.term()),
-                term == core.term(),
-            ),
+            ClauseRow {
+                is_off: is_clause_off(facts.cluster, rule, 1),
+                ..clause(
+                    "and log[N].term == currentTerm",
+                    format!("{term} == {}", core.term()),
+                    term == core.term(),
+                )
+            },
         ],
         decision: None,
     })

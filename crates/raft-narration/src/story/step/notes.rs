@@ -40,8 +40,8 @@ pub(super) fn list(facts: &Facts<'_>, checks: &[Check]) -> (Vec<String>, bool) {
     for switch in &asked {
         notes.push(texts::switched_off(i18n::rule_description(switch)));
     }
-    let shows_switch = (checks.iter().flat_map(|check| &check.clauses)).any(|clause| clause.is_off);
-    if deviations.has_switch_of_core() && !asked.is_empty() && !checks.is_empty() && !shows_switch {
+    let are_all_struck = asked.iter().all(|switch| switches::takes_out_clause(switch));
+    if deviations.has_switch_of_core() && !are_all_struck && !checks.is_empty() {
         notes.push(texts::MAY_DECIDE_OTHERWISE.into());
     }
     let decisions = checks.iter().filter_map(|check| check.decision.as_ref());

@@ -162,7 +162,9 @@ impl Judge {
                     RuleName::Commit => shown == commits.to_string(),
                     _ => step.changes.is_empty() && !outputs.contains("true"),
                 };
-                if !is_right && !deviates(cluster) {
+                let is_struck = check.clauses.iter().any(|clause| clause.is_off);
+                let lacks_joint_rule = !cluster.settings().rules.joint_needs_both_majorities;
+                if !is_right && (!deviates(cluster) || lacks_joint_rule && !is_struck) {
                     return Err(format!(
                         "{} gives {shown}, but the node did otherwise",
                         check.title
