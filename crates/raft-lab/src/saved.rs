@@ -3,7 +3,6 @@
 //!
 //! The text contains the branches as recordings. Invalid text is ignored.
 
-use crate::history::Note;
 use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch};
 use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
@@ -22,10 +21,10 @@ const PREFERS: &str = "\nprefers ";
 pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 /// Begins the line of a moment, which follows that of its branch.
 const MOMENT: &str = "m ";
+/// The same for the title of its moments.
+const TITLE: &str = "t ";
 /// Begins the line of the user's note, which follows the branches.
 const NOTE: &str = "n ";
-/// The same for the note of a link or a file.
-const OPENED_NOTE: &str = "o ";
 /// Maximum total length of all saved recordings, in characters.
 pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
@@ -50,7 +49,7 @@ pub struct SavedRun {
     pub current: usize,
     /// All branches that fit into the size limit.
     pub branches: Vec<SavedBranch>,
-    note: Note,
+    note: String,
     keeps_rules: bool,
     preferred_variant: Option<Variant>,
     pub(crate) keeps_failing: bool,
@@ -65,6 +64,7 @@ pub struct SavedBranch {
     pub parent: Option<(usize, Stamp)>,
     pub recording: Recording,
     moments: Vec<Moment>,
+    title: String,
 }
 
 /// Writes the lab as text: the current branch, and as many of the most recently shown others as fit. Returns `None` if
@@ -111,13 +111,15 @@ pub(crate) fn write(
         );
         let name = branch.custom_name.as_deref().unwrap_or_default();
         text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
+        if !branch.title.is_empty() {
+            text.extend(["\n", TITLE, &branch.title]);
+        }
         for Moment { event, at, says } in &branch.moments {
             text.push_str(&format!("\n{MOMENT}{} {} {says}", event.0, at.0));
         }
     }
-    if !history.note().is_empty() {
-        let mark = if history.note.is_own { NOTE } else { OPENED_NOTE };
-        text.extend(["\n", mark, &on_one_line(history.note())]);
+    if history.note.is_own {
+        text.extend(["\n", NOTE, &on_one_line(history.note())]);
     }
     if let Some(variant) = history.preferred_variant {
         text.extend([PREFERS, variant.name()]);
@@ -154,11 +156,12 @@ impl SavedRun {
                 custom_name: branch.custom_name,
                 parent,
                 moments: branch.moments,
+                title: branch.title,
                 run,
             });
         }
         parts.history.replace_all(run, Branches::restore(restored));
-        parts.history.note = self.note;
+        parts.history.set_note(self.note);
         parts.history.keeps_rules = self.keeps_rules;
         parts.history.preferred_variant = self.preferred_variant;
         parts.playback.play(self.playing);
@@ -190,14 +193,12 @@ impl SavedRun {
         let current = head.next()?.parse().ok()?;
         let address = head.next().unwrap_or_default().to_owned();
         let mut branches: Vec<SavedBranch> = Vec::new();
-        let mut note = Note::default();
+        let mut note = String::new();
         for line in lines {
             match line.split_at_checked(NOTE.len())? {
-                (mark @ (NOTE | OPENED_NOTE), text) => {
-                    note.text = on_one_line(text);
-                    note.is_own = mark == NOTE;
-                }
+                (NOTE, text) => note = on_one_line(text),
                 (MOMENT, rest) => branches.last_mut()?.moments.push(moment(rest)?),
+                (TITLE, title) => title.clone_into(&mut branches.last_mut()?.title),
                 _ if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
                 _ => branches.push(branch(line)?),
             }
@@ -252,6 +253,7 @@ fn branch(line: &str) -> Option<SavedBranch> {
         parent,
         recording,
         moments: Vec::new(),
+        title: String::new(),
     })
 }
 

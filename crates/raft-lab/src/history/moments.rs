@@ -4,12 +4,10 @@
 mod tests;
 
 use crate::history::History;
-use crate::history::branches::BRANCHES_MAX;
 use raft_lessons::{Caption, Chapter, Lesson};
 use raft_narration::i18n::{self, Text};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Instant};
-use std::iter::successors;
 
 /// The text of a moment is kept up to this length.
 pub const TEXT_CHARS_MAX: usize = 1_000;
@@ -19,7 +17,7 @@ const PLAYED_MILLIS_MAX: u64 = 2_000;
 const STOP_WALL_MILLIS: u64 = 10_000;
 const SLOWNESS_MAX: u64 = 50;
 
-/// The title of a lesson whose run has no name.
+/// The title of a lesson to which the user has given none.
 pub const TITLE: Text = Text::new("Moments of a run", "Momente eines Laufs");
 const SUMMARY: Text = Text::new(
     "You have seen what happened in this run.",
@@ -97,13 +95,14 @@ impl History {
         }
     }
 
-    /// Returns the name that the user has given to this branch, or else to the nearest one from which it has split off.
-    pub fn lesson_title(&self) -> Option<&str> {
-        let current = self.branches.get(self.branches.current());
-        let line = successors(current, |branch| self.branches.get(branch.parent?.0));
-        // Damaged storage can make a branch its own ancestor.
-        line.take(BRANCHES_MAX)
-            .find_map(|branch| branch.custom_name.as_deref())
+    /// Returns the title that the user has given to the moments, which may be empty.
+    pub fn lesson_title(&self) -> &str {
+        (self.branches.get(self.branches.current())).map_or("", |branch| &branch.title)
+    }
+
+    /// Sets the title, also in the branches that share a moment with this one.
+    pub fn set_lesson_title(&mut self, title: &str) {
+        self.branches.set_title(title, &self.run);
     }
 
     /// Keeps the current moment with this caption. Returns `false` if it is kept already, or if there are too many.
@@ -129,7 +128,10 @@ impl History {
         let event = None;
         let link = Link { recording, event }.to_fragment();
         let link = link.map_err(|error| i18n::error_text(&error))?;
-        let title = Caption::escaped(self.lesson_title().unwrap_or(TITLE.now()));
+        let title = match self.lesson_title() {
+            "" => TITLE.into(),
+            title => Caption::escaped(title),
+        };
         let mut text = format!("chapter: kept-moments\ntitle: {title}\nsummary: {SUMMARY}\nrun: {link}\n");
         let first_event = self.run.copy_at(self.run.start()).cluster().journal().end();
         let mut played = 0;

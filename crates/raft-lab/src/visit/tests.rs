@@ -121,17 +121,20 @@ fn saved_file_opens_with_its_note_and_its_step() {
     other.change(|visit| visit.open_saved(raft_sim::Saved::from_json(&saved.to_json()).unwrap()));
     assert_eq!(other.visit.lab.history().note(), "Look at C.");
     assert_eq!(other.visit.lab.shown_step(), tab.visit.lab.shown_step());
-    other.reload();
-    assert_eq!(other.visit.lab.history().note(), "Look at C.");
+    let stored = other.visit.lab.to_saved(0, "").unwrap();
+    assert!(
+        !stored.contains("Look at C."),
+        "a reload would make it the user's own"
+    );
     other.change(|visit| visit.runs.reseed(&mut visit.lab));
     assert_eq!(other.visit.lab.history().note(), "");
 }
 
 #[test]
 fn own_note_survives_a_reload_and_an_action_in_the_plain_run_and_in_that_of_a_link() {
-    let mut run = raft_sim::Run::new(raft_sim::Settings::plain(), 7).unwrap();
+    let mut run = Run::new(raft_sim::Settings::plain(), 7).unwrap();
     run.act(Action::Stop { node: NodeId(1) }).unwrap();
-    let link = raft_sim::link::Link {
+    let link = Link {
         recording: run.recording(),
         event: None,
     };

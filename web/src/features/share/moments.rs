@@ -26,7 +26,7 @@ pub enum Annotation {
     KeepMoment,
     /// Change the text of the moment with this index. An empty text removes the moment.
     SetText(usize, String),
-    /// Name the run, and so its lesson.
+    /// Set the title of the lesson.
     Title(String),
     /// Play the moments as a lesson.
     Play,
@@ -45,8 +45,7 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
             return Request::Annotated.into();
         }
         Annotation::Title(title) => {
-            let branch = lab.branches().current();
-            lab.change(|parts, _| parts.history.rename_branch(branch, &title));
+            lab.change(|parts, _| parts.history.set_lesson_title(&title));
             return Request::Annotated.into();
         }
         Annotation::KeepMoment if lab.keep_moment() => {
@@ -113,7 +112,7 @@ pub fn annotations_view(page: &Page, send: &Callback<Annotation>) -> Html {
             <p class="quiet">{ words::MOMENTS_HELP.now() }</p>
             if !moments.is_empty() {
                 <label class="note-field"><span>{ words::LESSON_TITLE.now() }</span>
-                    <TextField name="lesson-title" max_length={NAME_CHARS_MAX} value={page.lab.history().lesson_title().unwrap_or_default().to_owned()}
+                    <TextField name="lesson-title" max_length={NAME_CHARS_MAX} value={page.lab.history().lesson_title().to_owned()}
                                placeholder={TITLE.now()} onchange={written(|_, text| Annotation::Title(text), 0)} /></label>
                 <ol class="moments" data-moments={moments.len().to_string()}>
                     { for moments.iter().enumerate().map(|(number, moment)| html! {

@@ -32,6 +32,8 @@ pub struct Branch {
     pub parent: Option<(BranchId, Stamp)>,
     /// In order of time.
     pub(crate) moments: Vec<Moment>,
+    /// The title of their lesson, which may be empty.
+    pub(crate) title: String,
     /// Value of `Branches::changes` when this branch was last shown. The branch with the highest value was
     /// shown most recently.
     used: u64,
@@ -66,6 +68,7 @@ pub(crate) struct RestoredBranch {
     pub(crate) custom_name: Option<String>,
     pub(crate) parent: Option<(BranchId, Stamp)>,
     pub(crate) moments: Vec<Moment>,
+    pub(crate) title: String,
     /// `None` for the current branch, because `History` stores its run.
     pub(crate) run: Option<Run>,
 }
@@ -167,6 +170,8 @@ impl Branches {
             custom_name: None,
             parent,
             moments: Vec::new(),
+            title: (parent.and_then(|(parent, _)| self.get(parent)))
+                .map_or_else(String::new, |parent| parent.title.clone()),
             used: 0,
             was_playing: false,
             run: None,
@@ -286,6 +291,7 @@ impl Branches {
         if let Some(branch) = self.get_mut(current) {
             (branch.kind, branch.custom_name, branch.parent) = (Kind::Run(number), None, None);
             branch.moments.clear();
+            branch.title.clear();
         }
         self.previous = None;
     }
@@ -356,16 +362,33 @@ impl Branches {
         }
     }
 
-    /// Changes the text of a moment of the `current` run, in each branch that has the same course up to there.
-    pub(crate) fn reword_moment(&mut self, moment: &Moment, says: &str, current: &Run) {
-        for branch in &mut self.all {
-            let run = branch.run.as_deref().unwrap_or(current);
+    /// Returns the branches that have this moment of the `current` run, and the same course up to there.
+    fn sharing<'a>(
+        &'a mut self,
+        moment: &'a Moment,
+        current: &'a Run,
+    ) -> impl Iterator<Item = &'a mut Branch> {
+        self.all.iter_mut().filter(move |branch| {
+            let run = branch.run().unwrap_or(current);
             let has_parted = divergence(run, current).is_some_and(|parting| parting.at.at < moment.at);
-            if start_alike(run, current)
-                && !has_parted
-                && let Some(copy) = branch.moments.iter_mut().find(|copy| *copy == moment)
-            {
-                says.clone_into(&mut copy.says);
+            start_alike(run, current) && !has_parted && branch.moments.contains(moment)
+        })
+    }
+
+    pub(crate) fn reword_moment(&mut self, moment: &Moment, says: &str, current: &Run) {
+        let moments = self
+            .sharing(moment, current)
+            .flat_map(|branch| &mut branch.moments);
+        for copy in moments.filter(|copy| *copy == moment) {
+            says.clone_into(&mut copy.says);
+        }
+    }
+
+    pub(crate) fn set_title(&mut self, title: &str, current: &Run) {
+        let moments = self.get(self.current).map(|branch| branch.moments.clone());
+        for moment in moments.unwrap_or_default() {
+            for branch in self.sharing(&moment, current) {
+                branch.title = sanitize_name(title);
             }
         }
     }
@@ -432,6 +455,7 @@ impl Branches {
             custom_name,
             parent,
             moments,
+            title,
             run,
         } in saved
         {
@@ -443,6 +467,7 @@ impl Branches {
                 branch.custom_name = custom_name
                     .map(|name| sanitize_name(&name))
                     .filter(|name| !name.is_empty());
+                branch.title = sanitize_name(&title);
                 (branch.moments, branch.run) = (moments, run.map(Box::new));
             }
         }

@@ -17,7 +17,7 @@ enum Move {
     Back(u64),
     Toggle(u32),
     Keep(String),
-    Name(String),
+    Title(String),
 }
 
 fn any_move() -> impl Strategy<Value = Move> {
@@ -32,7 +32,7 @@ fn any_move() -> impl Strategy<Value = Move> {
         1 => Just(Move::Step),
         1 => (0..200_000_u64).prop_map(Move::Back),
         2 => (1..=3_u32).prop_map(Move::Toggle),
-        1 => text.clone().prop_map(Move::Name),
+        1 => text.clone().prop_map(Move::Title),
         5 => text.prop_map(Move::Keep),
     ]
 }
@@ -47,7 +47,7 @@ fn make(lab: &mut Lab, one: &Move) {
             _ = lab.act(Action::Stop { node }) || lab.act(Action::Restart { node });
         }
         Move::Keep(text) => _ = lab.change(|parts, _| parts.history.keep_moment(text)),
-        Move::Name(text) => lab.change(|parts, _| parts.history.rename_current(text)),
+        Move::Title(text) => lab.change(|parts, _| parts.history.set_lesson_title(text)),
     }
 }
 
@@ -75,7 +75,7 @@ proptest! {
             panic!("{text}");
         };
         let chapter = Chapter::parse(&text).unwrap();
-        let title = lab.history().lesson_title().unwrap_or(TITLE.now());
+        let title = Some(lab.history().lesson_title()).filter(|title| !title.is_empty()).unwrap_or(TITLE.now());
         prop_assert_eq!(chapter.title.plain(Language::English), title);
         let (mut guide, mut run) = Guide::new(chapter, None).unwrap();
         guide.begin(&mut run).unwrap();
@@ -111,6 +111,7 @@ fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
         &keep("one"),
         &wait,
         &keep("two"),
+        &Move::Title("Week 7".into()),
         &back,
         &Move::Toggle(2),
         &keep("prefers three"),
@@ -123,6 +124,7 @@ fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
     reloaded.restore(saved, run);
     for mut lab in [lab, reloaded] {
         assert_eq!(texts(&lab), ["one", "prefers three"]);
+        assert_eq!(lab.history().lesson_title(), "Week 7");
         lab.switch_back();
         assert_eq!(texts(&lab), ["one", "two"]);
     }
@@ -136,7 +138,7 @@ fn branches_share_the_title_and_each_edit_of_a_shared_moment_but_not_its_removal
         Move::Keep("one".into()),
         Move::Wait(400_000),
         Move::Keep("two".into()),
-        Move::Name("Log [repair]".into()),
+        Move::Title("Log [repair]".into()),
         Move::Wait(400_000),
         Move::Back(100_000),
         Move::Toggle(2),
@@ -146,8 +148,10 @@ fn branches_share_the_title_and_each_edit_of_a_shared_moment_but_not_its_removal
     lab.change(|parts, _| parts.history.set_moment_text(0, "first"));
     lab.change(|parts, _| parts.history.set_moment_text(1, ""));
     assert_eq!(texts(&lab), ["first"]);
-    assert_eq!(lab.history().lesson_title(), Some("Log [repair]"));
+    assert_eq!(lab.history().lesson_title(), "Log [repair]");
+    make(&mut lab, &Move::Title("Week 7".into()));
     lab.switch_back();
+    assert_eq!(lab.history().lesson_title(), "Week 7");
     assert_eq!(texts(&lab), ["first", "two"]);
 }
 
