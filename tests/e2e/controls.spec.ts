@@ -169,6 +169,7 @@ function rules(prefix: string): Checks {
   };
 }
 
+/** All messages of the next `millis` must take from `least` to `most` milliseconds. */
 const preset = (name: string, millis: number, least: number, most: number): Checks => ({
   [name]: async ({ user, cluster, page }) => {
     await inSettings(page, () => user.press(name));
@@ -1446,6 +1447,19 @@ test("text fields keep what is being typed when the page is redrawn", async ({ l
     await expect(field).toHaveValue("half");
     await closeDialog(page);
   }
+});
+
+test("slider steps on from a value beyond its usual range", async ({ lab, page }) => {
+  await lab.open();
+  const recording = { ...JSON.parse(BROKEN), actions: [], end: { at: 0, after: 0 } };
+  recording.settings.link.latency = 600_000;
+  await drop(lab, [{ name: "far.json", content: JSON.stringify(recording) }]);
+  await lab.choose("settings");
+  await lab.unfold("conditions");
+  const slider = page.locator('input[data-command="latency"]');
+  await expect(slider).toHaveAttribute("aria-valuetext", /^600/);
+  await slider.press("ArrowLeft");
+  await expect(slider).toHaveAttribute("aria-valuetext", /^599/);
 });
 
 test("run that ends at the last representable instant can be shown", async ({ lab, page }) => {

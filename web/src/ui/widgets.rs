@@ -78,6 +78,8 @@ pub fn Slider(props: &SliderProps) -> Html {
         .reform(move |text: String| value_at(text.parse().unwrap_or_default()));
     // Between values that differ, so that it can be moved to either.
     let position = position_of(props.value).midpoint(position_of(props.differs_up_to.unwrap_or(props.value)));
+    // A file or a preset can have a larger value than the slider offers.
+    let end = position_of(props.max).max(position);
     let draft = use_draft(position.to_string(), onchange);
     let dragged = draft.shown.parse().ok().filter(|shown| *shown != position);
     let text = match (dragged, props.differs_up_to) {
@@ -91,7 +93,7 @@ pub fn Slider(props: &SliderProps) -> Html {
         <label class="slider">
             <span class="slider-label">{ &props.label }</span>
             <output class="slider-value">{ text.clone() }</output>
-            <input type="range" min={props.min.to_string()} max={position_of(props.max).to_string()} value={draft.shown}
+            <input type="range" min={props.min.to_string()} max={end.to_string()} value={draft.shown}
                    data-command={props.name} aria-label={props.label.clone()} aria-valuetext={text} oninput={draft.oninput}
                    onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />
         </label>
