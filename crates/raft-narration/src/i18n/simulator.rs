@@ -63,6 +63,7 @@ pub fn short_name(entry: &StoreEntry) -> &str {
         StoreEntry::Time => ("time", "Zeit"),
         StoreEntry::Comparison => ("data check", "Prüfsumme"),
         StoreEntry::Session => ("session", "Sitzung"),
+        StoreEntry::Quota(_) => ("quota", "Quota"),
         StoreEntry::Member => ("member", "Mitglied"),
         StoreEntry::Given => ("given", "gegeben"),
         StoreEntry::Hidden => ("hidden", "verborgen"),

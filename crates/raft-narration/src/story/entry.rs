@@ -108,9 +108,9 @@ pub const fn is_no_op(entry: &EntryView) -> bool {
 
 /// Returns true for an entry that the cluster writes for itself, such as a no-op or a session.
 pub const fn is_bookkeeping(entry: &EntryView) -> bool {
-    use StoreEntry::{CommandVersion, Comparison, Member, Time};
+    use StoreEntry::{CommandVersion, Comparison, Member, Quota, Time};
     match &entry.store {
-        Some(store) => matches!(store, Time | Comparison | Member | CommandVersion),
+        Some(store) => matches!(store, Time | Comparison | Member | CommandVersion | Quota(_)),
         None => matches!(entry.text, EntryText::Blank | EntryText::Register),
     }
 }

@@ -107,6 +107,8 @@ pub enum StoreEntry {
     Member,
     /// After this entry, commands of a later version can be used.
     CommandVersion,
+    /// The leader sets the store's quota, in bytes.
+    Quota(u64),
     /// Unknown content: an incident file contains zeros in its place, because the content could include
     /// clients' data.
     Hidden,

@@ -75,6 +75,13 @@ pub fn entry_text(text: &EntryText, language: Language) -> String {
 pub fn store_entry(entry: &StoreEntry, language: Language) -> String {
     let (english, german) = match entry {
         StoreEntry::Command(command) => return command.clone(),
+        StoreEntry::Quota(bytes) => {
+            return say!(
+                language,
+                "the store's quota: {bytes} bytes",
+                "die Quota des Speichers: {bytes} Bytes"
+            );
+        }
         StoreEntry::Transaction => (
             "several commands that run together",
             "mehrere Befehle, die zusammen laufen",

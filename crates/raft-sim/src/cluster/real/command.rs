@@ -20,6 +20,8 @@ const COMPARE_TAG: u8 = 5;
 const SESSION_TAG: u8 = 2;
 const ANNOUNCE_MEMBER_TAG: u8 = 3;
 const RAISE_VERSION_TAG: u8 = 4;
+/// The command with which a leader sets the quota. Clients cannot send it.
+const SET_QUOTA: &[u8] = b"SET-QUOTA";
 /// The first bytes of all kinds of log entries.
 const ENTRY_TAGS: std::ops::RangeInclusive<u8> = COMMAND_TAG..=RAISE_VERSION_TAG;
 /// September 2001, in milliseconds since 1970. The clock of a real cluster shows a later time.
@@ -110,7 +112,10 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
         COMMAND_TAG => {
             let mut request = request(entry)?;
             match skip_id(&mut request)? {
-                COMMAND_TAG => StoreEntry::Command(text(entry)?),
+                COMMAND_TAG => match words(entry)?[..] {
+                    [SET_QUOTA, bytes] => StoreEntry::Quota(std::str::from_utf8(bytes).ok()?.parse().ok()?),
+                    _ => StoreEntry::Command(text(entry)?),
+                },
                 TRANSACTION_TAG => StoreEntry::Transaction,
                 TICK_TAG => StoreEntry::Time,
                 COMPARE_TAG => StoreEntry::Comparison,
@@ -210,6 +215,7 @@ mod tests {
             (&b"\x01\x03\x03SET\x04name\x04anna"[..], text("SET name anna")),
             (b"\x02\x00\x00", Some(StoreEntry::Transaction)),
             (b"\x03\x01a\x02\x00\x00", Some(StoreEntry::Transaction)),
+            (b"\x01\x02\x09SET-QUOTA\x042100", Some(StoreEntry::Quota(2_100))),
             (b"\x04", Some(StoreEntry::Time)),
             (b"\x05\x01\x09", Some(StoreEntry::Comparison)),
             (b"\x09", None),
