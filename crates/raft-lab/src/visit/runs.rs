@@ -218,10 +218,13 @@ impl Runs {
         lab: &mut Lab,
     ) {
         let cause = difference.as_ref().map(|difference| difference.cause);
+        // They belong to the new run, so they must outlast the change.
         let link = self.link.take();
+        let note = lab.history().note.clone();
         self.replace(lab, |lab| {
             lab.show_opened_run(run, cause == Some(DifferenceCause::OtherVersion));
         });
+        lab.change(|parts, _| parts.history.note = note);
         (self.link, self.loaded) = (link, Some(Loaded::Recording));
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {
             let offers = lab.notice().map_or(&[][..], |notice| notice.offers);

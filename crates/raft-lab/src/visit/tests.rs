@@ -138,8 +138,10 @@ fn own_note_survives_a_reload_and_an_action_in_the_plain_run_and_in_that_of_a_li
         recording: run.recording(),
         event: None,
     };
-    for address in ["lab", &link.to_fragment_with("Look at C.").unwrap()] {
+    let link = link.to_fragment_with("Look at C.").unwrap();
+    for (address, note) in [("lab", ""), (&link, "Look at C.")] {
         let mut tab = Tab::open("", address);
+        assert_eq!(tab.visit.lab.history().note(), note);
         tab.change(|visit| {
             (visit.lab).change(|parts, _| parts.history.set_note("Look at E.".to_owned()));
             visit.runs.annotated(&mut visit.lab);
