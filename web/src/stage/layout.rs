@@ -420,6 +420,15 @@ impl Layout {
             if others().any(|other| position.centre.distance(other.centre) < min_distance) {
                 return Some("two nodes are too near");
             }
+            // Two labels that touch read as one. More nodes on a low phone cannot spare the gap.
+            let label = position.label;
+            let with_gap = Rect::new(label.left - GAP, label.top, label.right + GAP, label.bottom);
+            if self.nodes.len() <= 3
+                && has_area(&label)
+                && others().any(|other| other.label.overlaps(with_gap))
+            {
+                return Some("two labels are too near");
+            }
             for rect in others()
                 .flat_map(around)
                 .chain(client.into_iter().flatten())

@@ -63,6 +63,15 @@ fn five_nodes_have_large_discs_and_full_labels() {
 }
 
 #[test]
+fn labels_of_three_nodes_do_not_touch_at_any_width_of_a_comparison() {
+    for width in 440..600 {
+        let layout = layout(3, (f64::from(width), 320.0, 12.0, 12.0, 0.0), &[]);
+        let gap = layout.nodes[1].label.left - layout.nodes[2].label.right;
+        assert!(gap >= GAP, "{gap} at {width}");
+    }
+}
+
+#[test]
 fn labels_keep_away_from_the_edges_of_a_phone() {
     for Position { label, .. } in layout(5, (390.0, 466.0, 2.0, 2.0, 0.0), &[]).nodes {
         assert!(label.left >= GAP && label.right <= 390.0 - GAP, "{label:?}");
