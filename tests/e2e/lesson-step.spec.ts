@@ -1,7 +1,7 @@
 // From the sentence of a lesson to its step and back, and what a lecturer needs.
 import { type Locator, type Page } from "@playwright/test";
 import { download } from "./download.ts";
-import { expect, findings, type Lab, long, test, travel } from "./lab.ts";
+import { expect, findings, type Lab, long, test, tripleClick, travel } from "./lab.ts";
 import { letFramesPass } from "./waits.ts";
 
 const parts = (page: Page) => page.locator(".step-parts");
@@ -124,7 +124,10 @@ test("a lecture on log repair is prepared, saved, and played in another profile"
   const fields = page.locator('[data-field="moment"]');
   await expect(fields).toHaveCount(4);
   const texts = ["Four logs [before] the repair.", "C wins.", "Watch nextIndex[A] fall.", "word ".repeat(37).trim()];
-  for (const [number, text] of texts.entries()) await fields.nth(number).fill(text);
+  for (const [number, text] of texts.entries()) {
+    await tripleClick(fields.nth(number));
+    await page.keyboard.type(text);
+  }
   await expect(page.locator(".field-remark").last()).toHaveText("37 words. A lesson shows only the first 30.");
   expect(await findings(lab)).toEqual([]);
   const { name, bytes } = await download(page, () => lab.command("save-moments").click());
