@@ -420,7 +420,7 @@ impl Layout {
             if others().any(|other| position.centre.distance(other.centre) < min_distance) {
                 return Some("two nodes are too near");
             }
-            // Two labels that touch read as one. More nodes on a low phone cannot spare the gap.
+            // Two labels that touch read as one. Five nodes keep the layout of web/first-picture.js.
             let label = position.label;
             let with_gap = Rect::new(label.left - GAP, label.top, label.right + GAP, label.bottom);
             if self.nodes.len() <= 3
