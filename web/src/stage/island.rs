@@ -10,7 +10,7 @@ use web_sys::Element;
 /// The average width of a character in a title, relative to the font size.
 const CHAR_WIDTH: f64 = 0.55;
 const FONT_SIZE_MIN: f64 = 8.5;
-const BASELINE_BELOW_CENTRE: f64 = 4.0;
+const BASELINE_BELOW_CENTRE: f64 = 2.0;
 
 pub(crate) struct IslandSvg {
     backgrounds: Element,
