@@ -26,6 +26,7 @@ mod traffic;
 mod walk_back;
 
 use crate::conditions::forced_election::set_pre_vote;
+use crate::i18n::Text;
 use crate::nouns::Marked;
 use crate::story::about::About;
 use action::UserAction;
@@ -82,6 +83,8 @@ pub struct LineContent {
     pub says: String,
     /// The reason, or the progress so far.
     pub why: String,
+    /// The reason alone, if a remark follows it in `why`. It keeps its marks.
+    pub bare_reason: Option<String>,
     /// The term that determines the colour of the line.
     pub term: Option<Term>,
     /// The number of disks that store an entry, and the number needed.
@@ -95,6 +98,21 @@ pub struct LineContent {
 }
 
 impl LineContent {
+    fn with_remark(self, remark: Option<Text>) -> Self {
+        match remark {
+            None => self,
+            Some(remark) if self.why.is_empty() => Self {
+                why: remark.into(),
+                ..self
+            },
+            Some(remark) => Self {
+                why: format!("{}. {remark}", self.why),
+                bare_reason: Some(self.why),
+                ..self
+            },
+        }
+    }
+
     fn without_marks(mut self) -> Self {
         let [title, why] = &mut self.marked;
         title.take_from(&mut format!("{} {}", self.subject, self.says));

@@ -27,8 +27,10 @@ pub(super) struct Words {
     subject: String,
     says: String,
     object: Option<String>,
-    /// The name of the entry in it, which becomes "it" if the clause before has the same.
-    entry: Option<String>,
+    /// The entry that it names.
+    entry: Option<LogId>,
+    /// The same clause with "it" for the entry, in case the clause before has named that.
+    with_it: Option<Box<Self>>,
 }
 
 const fn words(subject: String, says: String) -> Words {
@@ -37,6 +39,7 @@ const fn words(subject: String, says: String) -> Words {
         says,
         object: None,
         entry: None,
+        with_it: None,
     }
 }
 
@@ -44,12 +47,16 @@ fn of(node: NodeId, says: String) -> Words {
     words(name(node), says)
 }
 
-impl Words {
-    fn about(mut self, entry: String) -> Self {
-        self.entry = Some(entry);
-        self
+/// `clause` gets the name of the entry.
+fn about(entry: &EntryView, clause: impl Fn(String) -> Words) -> Words {
+    Words {
+        entry: Some(entry.id),
+        with_it: Some(Box::new(clause(say!("it", "es")))),
+        ..clause(entry_name(entry))
     }
+}
 
+impl Words {
     fn with(mut self, object: String) -> Self {
         self.object = Some(object);
         self
@@ -69,22 +76,19 @@ pub(super) fn sentences(facts: &[Fact]) -> String {
     for same_subject in facts.chunk_by(|a, b| a.words.subject == b.words.subject) {
         let (mut clauses, mut named) = (Vec::new(), None);
         for same_verb in same_subject.chunk_by(|a, b| a.words.says == b.words.says) {
-            let objects: Vec<_> = same_verb
-                .iter()
-                .filter_map(|fact| fact.words.object.clone())
-                .collect();
-            let (words, last) = (&same_verb[0].words, &same_verb[same_verb.len() - 1].words);
-            let clause = words.says.clone() + &and(language(), &objects);
-            let entry = words.entry.as_ref().filter(|_| words.entry == last.entry);
-            clauses.push(
-                match entry
-                    .filter(|_| entry == named)
-                    .and_then(|entry| clause.split_once(entry.as_str()))
-                {
-                    Some((before, after)) => say!("{before}it{after}", "{before}es{after}"),
-                    None => clause,
-                },
-            );
+            let first = &same_verb[0].words;
+            let others = same_verb[1..].iter().map(|fact| &fact.words);
+            let entry = (first.entry).filter(|_| others.clone().all(|other| other.entry == first.entry));
+            let with_it = first
+                .with_it
+                .as_deref()
+                .filter(|_| entry == named && entry.is_some());
+            let first = with_it.unwrap_or(first);
+            let objects = [first]
+                .into_iter()
+                .chain(others)
+                .filter_map(|words| words.object.clone());
+            clauses.push(first.says.clone() + &and(language(), &Vec::from_iter(objects)));
             named = entry;
         }
         text += &sentence(&format!(
@@ -173,16 +177,13 @@ pub(super) fn no_leader() -> Words {
 }
 
 pub(super) fn gets(leader: NodeId, entry: &EntryView) -> Words {
-    of(leader, say!("gets ", "erhält "))
-        .with(entry_name(entry))
-        .about(entry_name(entry))
+    about(entry, |entry| of(leader, say!("gets ", "erhält ")).with(entry))
 }
 
 pub(super) fn copies(leader: NodeId, entry: &EntryView, follower: NodeId) -> Words {
-    let entry = entry_name(entry);
-    of(leader, say!("copies {entry} to ", "kopiert {entry} zu "))
-        .with(name(follower))
-        .about(entry)
+    about(entry, |entry| {
+        of(leader, say!("copies {entry} to ", "kopiert {entry} zu ")).with(name(follower))
+    })
 }
 
 /// The sender of an append need not have its entries any more.
@@ -225,9 +226,9 @@ pub(super) fn counts_lost_copies(leader: NodeId, count: u32) -> String {
 }
 
 pub(super) fn commits(leader: NodeId, entry: &EntryView) -> Words {
-    of(leader, say!("commits ", "committet "))
-        .with(entry_name(entry))
-        .about(entry_name(entry))
+    about(entry, |entry| {
+        of(leader, say!("commits ", "committet ")).with(entry)
+    })
 }
 
 pub(super) fn commits_up_to(leader: NodeId, index: Index) -> Words {
@@ -238,15 +239,14 @@ pub(super) fn commits_up_to(leader: NodeId, index: Index) -> Words {
 }
 
 pub(super) fn applies(node: NodeId, entry: &EntryView) -> Words {
-    let (index, entry) = (entry.id.index, entry_name(entry));
-    of(
-        node,
-        say!(
+    let index = entry.id.index;
+    about(entry, |entry| {
+        let says = say!(
             "applies {entry} as entry {index}",
             "wendet {entry} als Eintrag {index} an"
-        ),
-    )
-    .about(entry)
+        );
+        of(node, says)
+    })
 }
 
 pub(super) fn confirms(node: NodeId) -> Words {

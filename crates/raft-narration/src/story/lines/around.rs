@@ -11,6 +11,7 @@ use crate::format::with_capital;
 use crate::i18n;
 use crate::story::about::About;
 use crate::story::texts::{leads, names, was_leader};
+use raft_sim::edits::{Decision, Name, RuleName};
 use raft_sim::raft::{AppendSource, ChangeError, Configuration, HaltReason, Outcome, RoleReason};
 use raft_sim::{Event, EventKind, Index, Instant, Invariant, Micros, NodeId, Record, Role, Term, Violation};
 
@@ -82,6 +83,8 @@ pub(super) enum ClusterEvent {
     Departure {
         /// The latest repetition, or `None` if the line is finished.
         at: Option<Instant>,
+        node: NodeId,
+        decision: Box<Decision>,
         content: Box<LineContent>,
     },
     /// Another important event, described as in the list of all events.
@@ -210,8 +213,10 @@ impl ClusterEvent {
                 about: About::entries_from(Some(last.index)),
                 ..LineContent::default()
             })),
-            Event::RuleDecided(_) => Self::Departure {
+            Event::RuleDecided(decision) => Self::Departure {
                 at: Some(record.at),
+                node,
+                decision: decision.clone(),
                 content: Box::new(Self::describe(record)),
             },
             Event::SnapshotTaken { last } => Self::Snapshot {
@@ -281,9 +286,12 @@ impl ClusterEvent {
             {
                 *at = None;
             }
-            (Self::Departure { at, content }, EventKind::Node(Event::RuleDecided(_)))
-                if is_same_sentence(content, &Self::describe(record)) =>
-            {
+            (
+                Self::Departure {
+                    at, node, decision, ..
+                },
+                EventKind::Node(Event::RuleDecided(again)),
+            ) if record.node == Some(*node) && is_repetition(decision, again) => {
                 (*taken, *at) = (true, Some(record.at));
             }
             (Self::Snapshot { nodes, upto, over }, EventKind::Node(Event::SnapshotTaken { last })) => {
@@ -473,8 +481,19 @@ fn with_repair(repair: Repair, content: LineContent) -> LineContent {
     }
 }
 
-fn is_same_sentence(one: &LineContent, other: &LineContent) -> bool {
-    (&one.subject, &one.says) == (&other.subject, &other.says)
+/// Returns `true` if a rule has decided the same about the same node, term or entry.
+fn is_repetition(first: &Decision, again: &Decision) -> bool {
+    let has_same = |name| first.inputs.get(name) == again.inputs.get(name);
+    let has_same_matter = match again.rule {
+        RuleName::Vote | RuleName::Accept => first.from == again.from,
+        RuleName::NewTerm if again.result.is_true() => has_same(Name::Term),
+        RuleName::NewTerm => has_same(Name::CurrentTerm),
+        RuleName::Win => has_same(Name::Votes) && has_same(Name::Nodes),
+        RuleName::Delete => has_same(Name::Index),
+        RuleName::Commit => has_same(Name::N),
+        _ => has_same(Name::CommitIndex),
+    };
+    first.rule == again.rule && first.result == again.result && has_same_matter
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Story lines about elections: the candidates, the votes, the refusals with their reasons, and the winner.
 
 mod content;
+mod refusal;
 mod texts;
 
 use super::Effect;

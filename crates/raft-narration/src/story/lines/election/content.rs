@@ -1,5 +1,6 @@
 //! Chooses the sentences for the present state of an election.
 
+use super::refusal::Ground;
 use super::{Candidate, Election, End, texts};
 use crate::story::about::About;
 use crate::story::lines::late_effect::{EndedFault, texts as late};
@@ -19,6 +20,7 @@ impl Election {
             {
                 LineContent {
                     why: too_slow(transit, timeout),
+                    bare_reason: None,
                     ..content
                 }
             }
@@ -133,17 +135,17 @@ impl Election {
                 }
                 let first = nodes[0];
                 let leader = network.other_leader(first).map(|(leader, _)| leader);
+                let mut remark = None;
                 let why = match leader.filter(|leader| nodes.len() == 1 && !network.can_talk(first, *leader))
                 {
                     _ if !nodes.iter().any(|node| network.reaches_majority(*node)) => {
                         self.too_few(&nodes, network)
                     }
-                    Some(leader)
-                        if self.ignored_for == Some(leader) && self.repeated && !network.deviates =>
-                    {
-                        format!("{}. {IS_IGNORED}", link_is_cut(leader))
+                    Some(leader) => {
+                        let is_ignored = self.ignored_for == Some(leader) && self.repeated;
+                        remark = (is_ignored && !network.deviates).then_some(IS_IGNORED);
+                        link_is_cut(leader)
                     }
-                    Some(leader) => link_is_cut(leader),
                     // Later refusals would change the sentence while it is being read.
                     None => match self.refusals.first() {
                         Some(one) => texts::refused_vote(&[one.from], one.candidate, one.why),
@@ -159,6 +161,7 @@ impl Election {
                     why,
                     ..content
                 }
+                .with_remark(remark)
             }
             Some(End::Failed | End::Overtaken { .. }) => self.failed(content, network),
             None => {
@@ -279,12 +282,10 @@ impl Election {
             (None, None) if self.explains_pre_vote => None,
             (None, None) => Some(self.reason(candidate, &nodes, network)),
         };
-        let purpose = self.explains_pre_vote.then(|| texts::PRE_VOTE_PURPOSE.into());
-        let sentences: Vec<_> = reason.into_iter().chain(purpose).collect();
         LineContent {
             subject: names(&nodes),
             says: texts::STARTS_PRE_VOTE.into(),
-            why: sentences.join(". "),
+            why: reason.unwrap_or_default(),
             term: Some(self.term),
             state: State::InProgress,
             about: About {
@@ -293,6 +294,7 @@ impl Election {
             },
             ..LineContent::default()
         }
+        .with_remark(self.explains_pre_vote.then_some(texts::PRE_VOTE_PURPOSE))
     }
 
     /// Explains why no candidate can win. Candidates on different sides of a split network reach different
@@ -326,18 +328,17 @@ impl Election {
         if can_win && self.is_split(network) && network.leader_in(self.term).is_none() {
             let timed_out = |one: &&Candidate| matches!(one.why, RoleReason::ElectionTimeout { .. });
             let votes: Vec<_> = asked.iter().map(|one| (one.node, one.votes.len() + 1)).collect();
+            let were_close = !network.deviates && asked.iter().all(timed_out);
             return LineContent {
                 subject: texts::SPLIT_VOTE.into(),
                 says: texts::in_term(self.term),
-                why: match (network.deviates, texts::split_votes(&votes, self.needed(network))) {
-                    (true, _) => texts::votes_got(&votes),
-                    (false, got) if asked.iter().all(timed_out) => {
-                        format!("{got}. {}", texts::TIMERS_TOO_CLOSE)
-                    }
-                    (false, got) => got,
+                why: match network.deviates {
+                    true => texts::votes_got(&votes),
+                    false => texts::split_votes(&votes, self.needed(network)),
                 },
                 ..content
-            };
+            }
+            .with_remark(were_close.then_some(texts::TIMERS_TOO_CLOSE));
         }
         let first = self.candidates[0].node;
         LineContent {
@@ -365,10 +366,9 @@ impl Election {
 
     /// Returns the reason that most voters had to refuse a candidate, and these voters.
     fn commonest_refusal(&self, candidate: NodeId) -> Option<(VoteRefusal, Vec<NodeId>)> {
-        let phrase = |why| texts::refused_vote(&[], candidate, why);
         let refusals = || self.refusals.iter().filter(|one| one.candidate == candidate);
         let groups = refusals().rev().map(|refusal| {
-            let alike = refusals().filter(|other| phrase(other.why) == phrase(refusal.why));
+            let alike = refusals().filter(|other| Ground::of(other.why) == Ground::of(refusal.why));
             (refusal.why, alike.map(|other| other.from).collect::<Vec<_>>())
         });
         // A log that is behind explains more than a vote that was already given.

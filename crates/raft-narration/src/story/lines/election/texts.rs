@@ -1,5 +1,6 @@
 //! Texts for elections.
 
+use super::refusal::Ground;
 use crate::i18n::{Text, language};
 use crate::nouns::node_name;
 use crate::story::texts::{names, number, plural};
@@ -264,27 +265,26 @@ pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusa
     let (who, candidate) = (names(voters), node_name(candidate));
     let verb = |one, more| plural(voters.len(), one, more);
     let refused = verb(Text::new("refused", "lehnte"), Text::new("refused", "lehnten"));
-    match why {
-        // With a switch off, a voter can refuse a log that is not behind.
-        VoteRefusal::LogBehind { theirs, ours } if theirs < ours => say!(
+    match Ground::of(why) {
+        Ground::LogBehind => say!(
             "{who} refused {candidate}, whose log is behind",
             "{who} {refused} {candidate} ab, dessen Log zurückliegt"
         ),
-        VoteRefusal::EditedRule => say!(
+        Ground::EditedRule => say!(
             "{who} refused {candidate}, by your rule",
             "{who} {refused} {candidate} nach deiner Regel ab"
         ),
-        VoteRefusal::AlreadyVoted { vote } if voters == [vote] => {
+        Ground::VotedFor(vote) if voters == [vote] => {
             say!("{who} has voted for itself", "{who} hat für sich selbst gestimmt")
         }
-        VoteRefusal::AlreadyVoted { vote } => {
+        Ground::VotedFor(vote) => {
             let (vote, has) = (
                 node_name(vote),
                 verb(Text::new("has", "hat"), Text::new("have", "haben")),
             );
             say!("{who} {has} voted for {vote}", "{who} {has} für {vote} gestimmt")
         }
-        VoteRefusal::LeaderKnown { leader } | VoteRefusal::HearsLeader { leader, .. } => {
+        Ground::HasLeader(leader) => {
             let others: Vec<_> = voters.iter().copied().filter(|node| *node != leader).collect();
             let (who, leader) = (names(&others), node_name(leader));
             let refused = plural(
@@ -300,18 +300,18 @@ pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusa
                 ),
             }
         }
-        VoteRefusal::TermOver { ours } => {
+        Ground::InTerm(ours) => {
             let is = verb(Text::new("was", "war"), Text::new("were", "waren"));
             say!(
                 "{who} {is} already in term {ours}",
                 "{who} {is} schon in Term {ours}"
             )
         }
-        VoteRefusal::JustStarted { .. } | VoteRefusal::Promised { .. } => {
+        Ground::TooEarly => {
             let may = verb(Text::new("may", "darf"), Text::new("may", "dürfen"));
             say!("{who} cannot vote yet", "{who} {may} noch nicht abstimmen")
         }
-        _ => say!("{who} {refused}", "{who} {refused} ab"),
+        Ground::Other => say!("{who} {refused}", "{who} {refused} ab"),
     }
 }
 
