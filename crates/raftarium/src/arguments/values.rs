@@ -1,31 +1,20 @@
 //! Parses durations, ranges and numbers on the command line.
 
+use jiff::SpanRelativeTo;
+use jiff::fmt::friendly::SpanParser;
 use raft_sim::Micros;
 use std::fmt;
 use std::num::NonZero;
 use std::ops::{Range, RangeInclusive};
-use std::time::Duration;
 
-/// Parses a duration: `90s`, `10m`, `1h 30m`, `500ms`.
+/// Parses a duration: `500ms`, `90s`, `1h 30m`, `2d`.
 pub(crate) fn duration(text: &str) -> Result<Micros, String> {
-    let micros = |duration: Duration| {
-        let micros = u64::try_from(duration.as_micros());
-        micros
-            .map(Micros)
-            .map_err(|_| "the duration is too long".to_owned())
-    };
-    // humantime panics if the parts add up to 2^64 seconds, so first check each number with its unit.
-    let mut rest = text;
-    while let Some(unit) = rest.find(char::is_alphabetic) {
-        let after = rest[unit..].trim_start_matches(char::is_alphabetic);
-        if let Ok(part) = humantime::parse_duration(&rest[..rest.len() - after.len()]) {
-            micros(part)?;
-        }
-        rest = after;
-    }
-    let duration = humantime::parse_duration(text)
-        .map_err(|error| format!("{error}: write a number and its unit, as in 90s, 10m or 500ms"))?;
-    micros(duration)
+    let span = SpanParser::new().parse_span(text.trim());
+    let length = span.and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
+    let micros = length.ok().and_then(|length| length.as_micros().try_into().ok());
+    micros.map(Micros).ok_or_else(|| {
+        "write a number and its unit, as in 500ms, 90s, 1h 30m or 2d, for at most 7000000d".to_owned()
+    })
 }
 
 /// Parses a range of numbers, which excludes its end: `0..5000` or `..5000`.
@@ -95,19 +84,24 @@ mod tests {
         assert_eq!(duration("90s"), Ok(Micros(90_000_000)));
         assert_eq!(duration("1m 30s"), Ok(Micros(90_000_000)));
         assert_eq!(duration("500ms"), Ok(Micros(500_000)));
+        assert_eq!(duration("1h30m"), duration("90 min"));
+        assert_eq!(duration(" 1.5s "), Ok(Micros(1_500_000)));
+        assert_eq!(duration("2d"), duration("48h"));
         assert!(duration("90").unwrap_err().contains("unit"));
     }
 
     #[test]
-    fn duration_argument_that_overflows_is_rejected() {
-        assert_eq!(duration("18446744073709s 551615us"), Ok(Micros(u64::MAX)));
+    fn duration_argument_that_overflows_or_is_negative_is_rejected() {
+        assert_eq!(duration("7000000d"), Ok(Micros(604_800_000_000_000_000)));
         for text in [
             "600000y",
             "300000y 300000y",
             "18446744073709551615s 1000ms",
             "500ms18446744073709551615.5s",
+            "-5s",
+            "5s ago",
         ] {
-            assert_eq!(duration(text).unwrap_err(), "the duration is too long", "{text}");
+            assert!(duration(text).unwrap_err().contains("at most"), "{text}");
         }
     }
 

@@ -4,7 +4,7 @@ mod course;
 mod names;
 mod report;
 
-use crate::arguments::values::number;
+use crate::arguments::values::{duration, number};
 use crate::error::{Error, reason};
 use crate::interrupt::Stop;
 use crate::output::progress::Progress;
@@ -13,6 +13,7 @@ use crate::{CommonOptions, Outcome};
 use course::Course;
 use names::Names;
 use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
+use raft_sim::Micros;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -70,8 +71,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIR", default_value = ".")]
     traces: PathBuf,
     /// Time after which the remaining exams are given up.
-    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = humantime::parse_duration)]
-    time_limit: Duration,
+    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = duration)]
+    time_limit: Micros,
     /// Number of exams at the same time [default: from four per CPU up to 32, by the election timeout].
     #[arg(short, long, value_name = "N", value_parser = number(1..=64_usize))]
     jobs: Option<usize>,
@@ -179,7 +180,7 @@ fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
     settings.seed = getrandom::u64().unwrap_or_default();
     let limits = Limits {
         stop: stop.flag(),
-        deadline: Instant::now().checked_add(args.time_limit),
+        deadline: Instant::now().checked_add(Duration::from_micros(args.time_limit.0)),
     };
     let launch: Box<dyn Launch> = match &args.lab {
         Some(directory) => Box::new(Lab::build(directory, limits)?),

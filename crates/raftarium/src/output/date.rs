@@ -1,9 +1,10 @@
 //! Dates from clocks and files, which may be wrong by any amount.
 
+use jiff::civil::{DateTime, date};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// A time in the years 1970 to 9999. Earlier and later times become the nearest one in that range, because
-/// humantime and rcgen panic on them.
+/// rcgen panics on them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Date(Duration);
 
@@ -24,23 +25,17 @@ impl Date {
     }
 
     /// Formats the date as "2026-01-31T12:00:00Z".
-    #[allow(clippy::disallowed_methods, reason = "the time is in humantime's range")]
     pub(crate) fn with_seconds(self) -> String {
-        humantime::format_rfc3339_seconds(self.system_time()).to_string()
+        format!("{:.0}Z", self.in_utc())
     }
 
     /// Formats the date as "2026-01-31T12:00:00.000Z".
-    #[allow(clippy::disallowed_methods, reason = "the time is in humantime's range")]
     pub(crate) fn with_millis(self) -> String {
-        humantime::format_rfc3339_millis(self.system_time()).to_string()
+        format!("{:.3}Z", self.in_utc())
     }
 
-    #[allow(
-        clippy::arithmetic_side_effects,
-        reason = "every system's time reaches the year 9999"
-    )]
-    fn system_time(self) -> SystemTime {
-        UNIX_EPOCH + self.0
+    fn in_utc(self) -> DateTime {
+        date(1970, 1, 1).at(0, 0, 0, 0).saturating_add(self.0)
     }
 }
 

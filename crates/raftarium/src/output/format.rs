@@ -1,5 +1,6 @@
 //! Formats numbers and durations for people.
 
+use jiff::fmt::friendly::SpanPrinter;
 use raft_sim::story::{Language, invariant_name};
 use raft_sim::{Instant, Invariant, Micros};
 use std::time::Duration;
@@ -29,13 +30,13 @@ pub(crate) fn exact_duration(duration: Micros) -> String {
     if duration.0 < 1_000_000 {
         return duration.to_string();
     }
-    humantime::format_duration(Duration::from_millis(duration.0 / 1_000)).to_string()
+    SpanPrinter::new().unsigned_duration_to_string(&Duration::from_millis(duration.0 / 1_000))
 }
 
 /// Formats a duration with its two largest units: "2h 3m". The result is at least one second.
 pub(crate) fn brief_duration(duration: Duration) -> String {
     let seconds = Duration::from_secs(duration.as_secs().max(1));
-    let text = humantime::format_duration(seconds).to_string();
+    let text = SpanPrinter::new().unsigned_duration_to_string(&seconds);
     text.split(' ').take(2).collect::<Vec<_>>().join(" ")
 }
 
