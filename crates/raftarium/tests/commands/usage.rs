@@ -58,6 +58,7 @@ fn invalid_arguments_are_a_usage_error() {
         "simulate --seeds 7..7",
         "simulate --shard 4/4",
         "simulate --time 60",
+        "check --time-limit 18446744073709551615s1000ms -- true",
         "simulate --nodes 0",
         "simulate --nodes 12",
         "simulate --corners --profile usual --count 1 --time 1s",
