@@ -13,7 +13,7 @@ pub(crate) fn duration(text: &str) -> Result<Micros, String> {
     let length = span.and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
     let micros = length.ok().and_then(|length| length.as_micros().try_into().ok());
     micros.map(Micros).ok_or_else(|| {
-        "write a number and its unit, as in 500ms, 90s, 1h 30m or 2d, for at most 7000000d".to_owned()
+        "write numbers with units, the largest first, as in 500ms, 90s, 1h 30m or 2d, for at most 7000000d".to_owned()
     })
 }
 
