@@ -65,6 +65,8 @@ pub struct Settings {
     /// Without a password, other names are refused, so that websites cannot reach a local node.
     pub names: Vec<String>,
     /// The time limit of a request. If it is exceeded, the client is told that the outcome is unknown.
+    ///
+    /// Default: four seconds. After five, redis-py would repeat the request and tell nobody.
     pub limit: Duration,
     /// An HTTP connection is closed after this time if it is idle, has not completed the headers of a request,
     /// or has stopped sending or reading a body. A watch sends a keep-alive after half of it.
@@ -95,7 +97,7 @@ impl Default for Settings {
             http: None,
             password: None,
             names: Vec::new(),
-            limit: Duration::from_secs(5),
+            limit: Duration::from_secs(4),
             http_timeout: Duration::from_secs(30),
             tls: None,
             certificate_end: None,

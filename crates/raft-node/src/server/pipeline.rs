@@ -1,21 +1,31 @@
-//! Rejects the rest of a pipeline after a command has timed out, or its outcome is unknown.
+//! Limits how long a pipeline waits for its replies.
 //!
-//! Commands run in order, so none may run behind a write that could be missing. And if each one could wait for a leader
-//! for five seconds, a pipeline of 1,000 commands would get its errors after 83 minutes.
+//! After five silent seconds, redis-py repeats a whole pipeline and tells nobody. So a batch of commands ends when it has
+//! taken [`BATCH_WAIT`], and its last request gets an error before the client would give up.
+//!
+//! The rest of a pipeline is rejected after a command has timed out, or its outcome is unknown. Commands run in order, so
+//! none may run behind a write that could be missing. And if each one could wait for a leader, a pipeline of 1,000
+//! commands would get its errors after an hour.
 
 use crate::RequestError;
 use crate::server::presence::Presence;
+use crate::server::requests::read_only_error;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
+
+/// Together with the default limit of a request, it must stay below five seconds.
+const BATCH_WAIT: Duration = Duration::from_millis(500);
 
 pub(super) struct Pipeline {
     limit: Duration,
     presence: Arc<Presence>,
     /// The error for the remaining commands.
     rejection: Option<RequestError>,
+    /// The time that the requests of the present batch have taken.
+    waited: Duration,
 }
 
 impl Pipeline {
@@ -24,7 +34,18 @@ impl Pipeline {
             limit,
             presence,
             rejection: None,
+            waited: Duration::ZERO,
         }
+    }
+
+    pub(super) fn begin_batch(&mut self) {
+        self.presence.begin_batch();
+        self.waited = Duration::ZERO;
+    }
+
+    /// Returns whether the replies so far must be sent before the next request.
+    pub(super) fn are_replies_due(&self) -> bool {
+        self.waited >= BATCH_WAIT
     }
 
     /// Returns whether commands are rejected, and not because the node is stopping.
@@ -45,7 +66,11 @@ impl Pipeline {
             return Err(error.clone());
         }
         let started = Instant::now();
-        let answer = request.await;
+        // A request may wait for several things, each with a limit of its own.
+        let time_left = self.limit.saturating_add(BATCH_WAIT).saturating_sub(self.waited);
+        let answer = timeout(time_left, request).await;
+        let answer = answer.unwrap_or(Err(RequestError::Unknown));
+        self.waited = self.waited.saturating_add(started.elapsed());
         self.presence.end_request();
         let has_timed_out = started.elapsed() >= self.limit;
         // A rejected command certainly has no effect, even if the outcome of this one is unknown.
@@ -57,6 +82,14 @@ impl Pipeline {
             _ => None,
         };
         answer
+    }
+
+    /// Like [`Pipeline::run`], for a request that changes no data.
+    pub(super) async fn read<T>(
+        &mut self,
+        request: impl Future<Output = Result<T, RequestError>>,
+    ) -> Result<T, RequestError> {
+        self.run(request).await.map_err(read_only_error)
     }
 
     pub(super) fn resume(&mut self) {

@@ -385,11 +385,12 @@ impl Connection {
     async fn run_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
         let (mut count, mut bytes) = (0, 0);
         let mut outside_transactions = 0;
-        self.presence.begin_batch();
+        self.pipeline.begin_batch();
         self.multi_reply = None;
         self.answer_reads(&mut socket.out).await;
         while !self.is_closing
             && (count > 0 || self.reads.is_empty() && self.scripts.is_empty())
+            && !self.pipeline.are_replies_due()
             && count < BATCH_COMMANDS_MAX
             && bytes < BATCH_BYTES_MAX
             && socket.out.len() + self.writes.reply_bytes < self.buffer_limits().0
@@ -408,12 +409,13 @@ impl Connection {
                 // Each batch waits for the disk, so take in what has arrived.
                 Ok(None) if (!self.writes.is_empty() || self.scripts.len() > 1) && socket.has_input() => {}
                 Ok(None) => break,
-                Err(error) if self.scripts.is_empty() => {
-                    self.answer_reads(&mut socket.out).await;
-                    self.end_with(error, &mut socket.out);
-                }
                 Err(error) => {
-                    self.held = Some(Err(error));
+                    self.answer_reads(&mut socket.out).await;
+                    if self.reads.is_empty() && self.scripts.is_empty() {
+                        self.end_with(error, &mut socket.out);
+                    } else {
+                        self.held = Some(Err(error));
+                    }
                     break;
                 }
             }
@@ -469,12 +471,12 @@ impl Connection {
         if spec.is_none() || !self.reads.is_empty() {
             self.answer_reads(out).await;
         }
-        if !self.reads.is_empty() {
+        if !self.reads.is_empty() || self.pipeline.are_replies_due() {
             self.held = Some(Ok(command));
             return;
         }
         if absolute_time::needs_offset(&command) && self.unauthenticated_since.is_none() {
-            match self.pipeline.run(self.requests.date_offset_ms()).await {
+            match self.pipeline.read(self.requests.date_offset_ms()).await {
                 Ok(offset_ms) => command = absolute_time::to_log_time(command, offset_ms),
                 Err(error) => {
                     self.answer_writes(out).await;
@@ -526,7 +528,7 @@ impl Connection {
 
     /// Returns the results of the first jobs, of one at least, which are next for `out`.
     async fn run_jobs(&mut self, jobs: &[Arc<Job>], out: &Buffer) -> Vec<JobResult> {
-        let mut submitted = 0;
+        let mut submitted = jobs.len();
         let begun = self.begin_pipeline();
         let run = async {
             begun?;

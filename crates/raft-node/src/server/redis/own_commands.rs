@@ -218,7 +218,7 @@ impl Connection {
         let read = self
             .requests
             .read(move |store| copies.iter().map(|key| store.version(key)).collect::<Vec<_>>());
-        let answer = self.pipeline.run(read).await.map(|versions| {
+        let answer = self.pipeline.read(read).await.map(|versions| {
             for (key, version) in keys.iter().zip(versions) {
                 self.transaction.set_version(key, version);
             }

@@ -32,12 +32,13 @@ fn read_small(store: &KeyValue, commands: &[Command], clock: &LogClock, protocol
 }
 
 impl Connection {
-    /// Answers the waiting writes and reads. If the client is too far behind with reading, some reads stay.
+    /// Answers the waiting writes and reads. Some reads stay if replies are due, or if the client is far behind.
     pub(super) async fn answer_reads(&mut self, out: &mut Buffer) {
         self.answer_writes(out).await;
         let commands: Arc<[Command]> = std::mem::take(&mut self.reads).into();
         let mut first = 0;
-        while first < commands.len() && out.len() < self.buffer_limits().0 {
+        while first < commands.len() && out.len() < self.buffer_limits().0 && !self.pipeline.are_replies_due()
+        {
             match self.read(&commands, first).await {
                 Ok((replies, count)) => {
                     out.append(replies);
@@ -77,7 +78,7 @@ impl Connection {
             );
             Ok((reply, 1))
         };
-        self.pipeline.run(read).await
+        self.pipeline.read(read).await
     }
 
     /// Adds a few waiting `GET`s to the waiting writes, if their replies are certainly small.

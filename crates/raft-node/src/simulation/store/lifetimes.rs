@@ -243,7 +243,7 @@ fn outage_counts_and_time_is_right_or_refused_with_one_wrong_clock() {
             assert_eq!(ask(cluster, 2, "GET short").await?, Reply::Nothing);
             assert!(matches!(
                 ask(cluster, 1, "TTL long").await?,
-                Reply::Number(79..=80)
+                Reply::Number(80..=81)
             ));
             Some(())
         });

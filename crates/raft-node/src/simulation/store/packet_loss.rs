@@ -148,7 +148,7 @@ fn write_that_has_waited_through_an_outage_is_dropped_if_the_close_takes_as_long
 
 #[test]
 fn client_that_stays_with_a_deposed_leader_gets_its_write_or_can_repeat_it_at_once() {
-    for (length_ms, expected) in [(1_000, ":1"), (4_000, "-TRYAGAIN")] {
+    for (length_ms, expected) in [(1_000, ":1"), (3_000, "-TRYAGAIN")] {
         run_quietly(async move |cluster| {
             let ([leader, ..], mut reply) = (roles(cluster)?, [0; 200]);
             let mut client = send_into_outage(cluster, leader, "INCR x\n", length_ms).await;

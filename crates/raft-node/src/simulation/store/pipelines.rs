@@ -1,15 +1,18 @@
-//! Checks what a pipeline sees when the leader crashes, or its own node stops.
+//! Checks what a pipeline sees when it is slow, when the leader crashes, or when its own node stops.
 
-use crate::kv::KeyValue;
+use crate::kv::{KeyValue, Reply};
 use crate::simulation::random::Random;
 use crate::simulation::store::Cluster;
+use crate::simulation::store::given_up::send;
 use crate::simulation::store::lifetimes::run_quietly;
 use crate::simulation::store::uneven_clocks::roles;
 use raft::{Micros, NodeId};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, DuplexStream, Lines, ReadHalf, WriteHalf};
+use tokio::io::{
+    AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, Lines, ReadHalf, WriteHalf,
+};
 use tokio::time::{Instant, sleep};
 
 type Replies = Lines<BufReader<ReadHalf<DuplexStream>>>;
@@ -134,6 +137,44 @@ fn node_that_is_stopping_sends_replies_as_soon_as_their_writes_are_committed() {
                 sent.elapsed()
             );
             cluster.node(follower)?.open_pipelines().refuse_new();
+        }
+        Some(())
+    });
+}
+
+/// Each change between two kinds of commands waits for the network. The client checks the time between two replies.
+#[test]
+fn slow_pipeline_gets_its_first_replies_while_the_rest_runs() {
+    for seed in 0..sweep::cases(6) {
+        run_quietly(async move |cluster| {
+            let random = Random::new(seed);
+            let node = random.pick(&roles(cluster)?);
+            cluster.network.state().extra_delay_ms = 60;
+            let other = ["TTL x", "PING", "ONCE ID SET y 1"][seed as usize % 3];
+            let pair = |id: i64| ["INCR x".to_owned(), other.replace("ID", &id.to_string())];
+            let commands: Vec<_> = (1..=80).flat_map(pair).collect();
+            let started = Instant::now();
+            let replies = cluster.connect(node)?.pipeline(&commands).await;
+            assert!(started.elapsed() > Duration::from_secs(5), "seed {seed}");
+            assert!(replies.iter().all(Result::is_ok), "seed {seed}: {replies:?}");
+            assert_eq!(replies[158], Ok(Reply::Number(80)), "seed {seed}");
+            Some(())
+        });
+    }
+}
+
+/// With some of these lengths, the batch ends between the last write and its read.
+#[test]
+fn protocol_error_comes_after_all_replies_of_a_slow_pipeline() {
+    run_quietly(async |cluster| {
+        let [leader, ..] = roles(cluster)?;
+        cluster.network.state().extra_delay_ms = 60;
+        for pairs in 1..=40 {
+            let mut client = send(cluster, leader, &("INCR x\nTTL x\n".repeat(pairs) + "*x\r\n")).await;
+            let mut replies = String::new();
+            client.read_to_string(&mut replies).await.unwrap();
+            let error = replies.lines().position(|reply| reply.starts_with('-'));
+            assert_eq!(error, Some(2 * pairs), "{replies}");
         }
         Some(())
     });

@@ -8,8 +8,8 @@ use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream};
 use tokio::time::{Instant, timeout};
 
-/// A pipelined write may wait twice for the server's limit of five seconds.
-const LIMIT: Duration = Duration::from_secs(11);
+/// After five silent seconds, redis-py repeats a whole pipeline and tells nobody. The reply needs time to reach it.
+const LIMIT: Duration = Duration::from_millis(4_700);
 
 pub(super) struct Connection(BufReader<DuplexStream>);
 

@@ -14,7 +14,7 @@ use std::time::Duration;
 /// Timeout for connecting to a node and for its first answer. A process that hangs accepts connections, but
 /// does not answer.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout for an answer. It is longer than the five seconds after which a node gives up on a request.
+/// Timeout for an answer. It is longer than the four seconds after which a node gives up on a request.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// What a client needs to connect to any node of a cluster.

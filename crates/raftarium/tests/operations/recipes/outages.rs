@@ -12,8 +12,8 @@ use std::thread;
 use std::time::Duration;
 use torture::PacketLoss;
 
-/// A node retries a write for five seconds.
-const RETRIES_END: Duration = Duration::from_millis(5_200);
+/// A node retries a write for four seconds.
+const RETRIES_END: Duration = Duration::from_millis(4_700);
 const OUTAGES_AT_ONCE: u64 = 3;
 /// A stop or a transfer meets a command only now and then.
 const MAINTENANCE_ROUNDS: usize = 3;

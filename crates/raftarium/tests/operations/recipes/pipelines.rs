@@ -99,9 +99,7 @@ impl Round {
     }
 
     fn start_clients(&self, cluster: &Cluster) -> [(&'static str, Client); 4] {
-        // redis-py also repeats a pipeline after five silent seconds. On a slow machine, the restarted node needs more to catch up.
-        let port = cluster.ports[0][1];
-        let plain = format!("r = Redis('127.0.0.1', {port}, socket_timeout=60)");
+        let plain = format!("r = Redis('127.0.0.1', {})", cluster.ports[0][1]);
         [
             ("plain", Library::RedisPy, plain + PYTHON),
             ("redis-py", Library::RedisPy, PYTHON.to_owned()),
