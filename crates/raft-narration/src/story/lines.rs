@@ -26,7 +26,6 @@ mod traffic;
 mod walk_back;
 
 use crate::conditions::forced_election::set_pre_vote;
-use crate::i18n::Text;
 use crate::nouns::Marked;
 use crate::story::about::About;
 use action::UserAction;
@@ -34,6 +33,7 @@ use around::ClusterEvent;
 use catch_up::CatchUp;
 use command::Command;
 use election::Election;
+pub use election::Report;
 use network::Network;
 pub(super) use network::Unrest;
 use pre_vote_skip::{Part, PreVoteSkip};
@@ -83,8 +83,8 @@ pub struct LineContent {
     pub says: String,
     /// The reason, or the progress so far.
     pub why: String,
-    /// The reason alone, if a remark follows it in `why`. It keeps its marks.
-    pub bare_reason: Option<String>,
+    /// What the texts state, if they are about an election.
+    pub election: Option<Report>,
     /// The term that determines the colour of the line.
     pub term: Option<Term>,
     /// The number of disks that store an entry, and the number needed.
@@ -98,21 +98,6 @@ pub struct LineContent {
 }
 
 impl LineContent {
-    fn with_remark(self, remark: Option<Text>) -> Self {
-        match remark {
-            None => self,
-            Some(remark) if self.why.is_empty() => Self {
-                why: remark.into(),
-                ..self
-            },
-            Some(remark) => Self {
-                why: format!("{}. {remark}", self.why),
-                bare_reason: Some(self.why),
-                ..self
-            },
-        }
-    }
-
     fn without_marks(mut self) -> Self {
         let [title, why] = &mut self.marked;
         title.take_from(&mut format!("{} {}", self.subject, self.says));
@@ -273,7 +258,8 @@ impl Lines {
 
     /// Returns `true` if a line is at the top, and the two captions before it have given its reason.
     pub(super) fn repeats_reason(&self, line: &Line) -> bool {
-        line.id == self.story.newest && self.story.repeats.has_told(&line.content)
+        let report = (line.content.election.as_ref()).filter(|_| line.id == self.story.newest);
+        report.is_some_and(|report| self.story.repeats.has_told(report))
     }
 
     /// Updates `shown`. Unchanged lines keep their `Rc`, so that they are not rendered again.
@@ -481,15 +467,14 @@ impl Story {
 
     /// Keeps the text of the top line, before a record can change it or put another line above it.
     fn keep_top_line(&mut self, now: Instant) {
-        let election = match self.open.iter_mut().find(|open_line| open_line.id == self.newest) {
+        let top = match self.open.iter_mut().find(|open_line| open_line.id == self.newest) {
             Some(top) => {
                 top.write(&self.network);
                 top.frozen_content.as_ref()
             }
             None => (self.finished.last().filter(|line| line.id == self.newest)).map(|line| &line.content),
         };
-        self.repeats
-            .note(election.filter(|_| self.election_at.is_some()), now);
+        self.repeats.note(top.and_then(|top| top.election.as_ref()), now);
     }
 
     fn add_news(&mut self, line: Line) {

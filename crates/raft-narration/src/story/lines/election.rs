@@ -2,7 +2,10 @@
 
 mod content;
 mod refusal;
+mod report;
 mod texts;
+
+pub use report::Report;
 
 use super::Effect;
 use super::network::Network;

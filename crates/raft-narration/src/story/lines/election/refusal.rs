@@ -1,13 +1,27 @@
 //! The grounds for refusing a vote that the story tells apart.
 
+use super::Refusal;
 use raft_sim::raft::VoteRefusal;
 use raft_sim::{NodeId, Term};
 
 /// Voters with the same ground share a sentence.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Refusals {
+    pub(super) voters: Vec<NodeId>,
+    pub(super) ground: Ground,
+}
+
+impl Refusals {
+    pub(super) fn like(one: &Refusal, voters: Vec<NodeId>) -> Self {
+        let ground = Ground::of(one);
+        Self { voters, ground }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ground {
-    LogBehind,
-    EditedRule,
+    LogBehind { candidate: NodeId },
+    EditedRule { candidate: NodeId },
     VotedFor(NodeId),
     HasLeader(NodeId),
     InTerm(Term),
@@ -16,11 +30,12 @@ pub(super) enum Ground {
 }
 
 impl Ground {
-    pub(super) fn of(why: VoteRefusal) -> Self {
-        match why {
+    pub(super) fn of(refusal: &Refusal) -> Self {
+        let candidate = refusal.candidate;
+        match refusal.why {
             // With a switch off, a voter can refuse a log that is not behind.
-            VoteRefusal::LogBehind { theirs, ours } if theirs < ours => Self::LogBehind,
-            VoteRefusal::EditedRule => Self::EditedRule,
+            VoteRefusal::LogBehind { theirs, ours } if theirs < ours => Self::LogBehind { candidate },
+            VoteRefusal::EditedRule => Self::EditedRule { candidate },
             VoteRefusal::AlreadyVoted { vote } => Self::VotedFor(vote),
             VoteRefusal::LeaderKnown { leader } | VoteRefusal::HearsLeader { leader, .. } => {
                 Self::HasLeader(leader)

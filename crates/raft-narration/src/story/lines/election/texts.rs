@@ -1,10 +1,10 @@
 //! Texts for elections.
 
-use super::refusal::Ground;
+use super::refusal::{Ground, Refusals};
+use super::report::Victory;
 use crate::i18n::{Text, language};
 use crate::nouns::node_name;
 use crate::story::texts::{names, number, plural};
-use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::story::and;
 use raft_sim::{NodeId, Term, say};
 
@@ -15,42 +15,39 @@ pub(super) fn starts_election(nodes: usize) -> &'static str {
         Text::new("start an election", "starten eine Wahl"),
     )
 }
-pub(super) fn election_reason(nodes: &[NodeId], why: RoleReason, deviates: bool) -> String {
-    let [one, more] = match why {
-        RoleReason::Asked => [
-            Text::new(
-                "It was told not to wait for its election timer",
-                "Er wurde angewiesen, seinen Wahl-Timer nicht abzuwarten",
-            ),
-            Text::new(
-                "They were told not to wait for their election timers",
-                "Sie wurden angewiesen, ihre Wahl-Timer nicht abzuwarten",
-            ),
-        ],
-        RoleReason::HandedOver { leader } => {
-            let leader = node_name(leader);
-            return say!(
-                "{leader} transfers leadership to it",
-                "{leader} übergibt ihm die Führung"
-            );
-        }
-        // Under other rules, it can run out although a leader is heard.
-        _ if deviates => [
-            Text::new("Its election timer ran out", "Sein Wahl-Timer lief ab"),
-            Text::new("Their election timers ran out", "Ihre Wahl-Timer liefen ab"),
-        ],
-        _ => [
-            Text::new(
-                "It did not hear from a leader before its election timer ran out",
-                "Er hörte von keinem Leader, bevor sein Wahl-Timer ablief",
-            ),
-            Text::new(
-                "They did not hear from a leader before their election timers ran out",
-                "Sie hörten von keinem Leader, bevor ihre Wahl-Timer abliefen",
-            ),
-        ],
-    };
-    plural(nodes.len(), one, more).to_owned()
+pub(super) const fn was_asked(is_plural: bool) -> Text {
+    match is_plural {
+        false => Text::new(
+            "It was told not to wait for its election timer",
+            "Er wurde angewiesen, seinen Wahl-Timer nicht abzuwarten",
+        ),
+        true => Text::new(
+            "They were told not to wait for their election timers",
+            "Sie wurden angewiesen, ihre Wahl-Timer nicht abzuwarten",
+        ),
+    }
+}
+pub(super) fn handed_over(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "{leader} transfers leadership to it",
+        "{leader} übergibt ihm die Führung"
+    )
+}
+/// Under other rules, a timer can run out although a leader is heard.
+pub(super) const fn timer_ran_out(is_plural: bool, deviates: bool) -> Text {
+    match (is_plural, deviates) {
+        (false, true) => Text::new("Its election timer ran out", "Sein Wahl-Timer lief ab"),
+        (true, true) => Text::new("Their election timers ran out", "Ihre Wahl-Timer liefen ab"),
+        (false, false) => Text::new(
+            "It did not hear from a leader before its election timer ran out",
+            "Er hörte von keinem Leader, bevor sein Wahl-Timer ablief",
+        ),
+        (true, false) => Text::new(
+            "They did not hear from a leader before their election timers ran out",
+            "Sie hörten von keinem Leader, bevor ihre Wahl-Timer abliefen",
+        ),
+    }
 }
 pub(super) fn heard_no_winner(term: Term) -> String {
     say!(
@@ -83,22 +80,19 @@ pub(super) fn loyal_to(leader: NodeId) -> String {
         "Mit Check-Quorum stimmt für keinen anderen, wer {leader} eben noch gehört hat"
     )
 }
-/// Returns `None` for an unusual refusal.
-pub(super) fn leader_stays(leader: NodeId, why: VoteRefusal) -> Option<String> {
+pub(super) fn log_is_behind(leader: NodeId) -> String {
     let leader = node_name(leader);
-    Some(match why {
-        VoteRefusal::LogBehind { .. } => say!(
-            "Its log is behind, so {leader} stays leader",
-            "Sein Log liegt zurück, also bleibt {leader} Leader"
-        ),
-        VoteRefusal::LeaderKnown { .. } | VoteRefusal::HearsLeader { .. } => {
-            say!(
-                "The others still hear {leader}",
-                "Die anderen hören {leader} noch"
-            )
-        }
-        _ => return None,
-    })
+    say!(
+        "Its log is behind, so {leader} stays leader",
+        "Sein Log liegt zurück, also bleibt {leader} Leader"
+    )
+}
+pub(super) fn still_heard(leader: NodeId) -> String {
+    let leader = node_name(leader);
+    say!(
+        "The others still hear {leader}",
+        "Die anderen hören {leader} noch"
+    )
 }
 pub(super) const OTHERS_AGREED: Text = Text::new(
     "Its log is up to date, so the others agreed",
@@ -182,11 +176,10 @@ pub(super) fn too_few_in_reach(candidate: NodeId, reach: &[NodeId], needed: u32)
         ),
     }
 }
-/// `named` is the winner, if "it" could mean another node.
-pub(super) fn voted(votes: &[NodeId], others: &[NodeId], named: Option<NodeId>) -> String {
-    let who = names(votes);
-    let it = named.map_or_else(|| Text::new("it", "ihn").to_owned(), node_name);
-    let mut text = match votes {
+pub(super) fn voted(victory: &Victory) -> String {
+    let (who, others) = (names(&victory.voters), &victory.rivals);
+    let it = (victory.named).map_or_else(|| Text::new("it", "ihn").to_owned(), node_name);
+    let mut text = match victory.voters[..] {
         [] => Text::new("Its own vote was enough", "Seine eigene Stimme hat genügt").to_owned(),
         [_] => say!("{who} voted for {it}", "{who} hat für {it} gestimmt"),
         _ => say!("{who} voted for {it}", "{who} haben für {it} gestimmt"),
@@ -199,6 +192,9 @@ pub(super) fn voted(votes: &[NodeId], others: &[NodeId], named: Option<NodeId>) 
         );
         let others = names(others);
         text += &format!("; {others} {were}");
+    }
+    if let Some(refusals) = &victory.refusals {
+        text += &format!("; {}", refused_vote(refusals));
     }
     text
 }
@@ -261,20 +257,26 @@ pub(super) fn hears_leader(leader: NodeId, deviates: bool) -> String {
         "Er hat von {leader} gehört{then}"
     )
 }
-pub(super) fn refused_vote(voters: &[NodeId], candidate: NodeId, why: VoteRefusal) -> String {
-    let (who, candidate) = (names(voters), node_name(candidate));
+pub(super) fn refused_vote(Refusals { voters, ground }: &Refusals) -> String {
+    let who = names(voters);
     let verb = |one, more| plural(voters.len(), one, more);
     let refused = verb(Text::new("refused", "lehnte"), Text::new("refused", "lehnten"));
-    match Ground::of(why) {
-        Ground::LogBehind => say!(
-            "{who} refused {candidate}, whose log is behind",
-            "{who} {refused} {candidate} ab, dessen Log zurückliegt"
-        ),
-        Ground::EditedRule => say!(
-            "{who} refused {candidate}, by your rule",
-            "{who} {refused} {candidate} nach deiner Regel ab"
-        ),
-        Ground::VotedFor(vote) if voters == [vote] => {
+    match *ground {
+        Ground::LogBehind { candidate } => {
+            let candidate = node_name(candidate);
+            say!(
+                "{who} refused {candidate}, whose log is behind",
+                "{who} {refused} {candidate} ab, dessen Log zurückliegt"
+            )
+        }
+        Ground::EditedRule { candidate } => {
+            let candidate = node_name(candidate);
+            say!(
+                "{who} refused {candidate}, by your rule",
+                "{who} {refused} {candidate} nach deiner Regel ab"
+            )
+        }
+        Ground::VotedFor(vote) if *voters == [vote] => {
             say!("{who} has voted for itself", "{who} hat für sich selbst gestimmt")
         }
         Ground::VotedFor(vote) => {
@@ -336,12 +338,10 @@ mod tests {
     #[test]
     fn voter_that_voted_for_itself_is_not_named_twice() {
         let refused = |voters: &[u32]| {
-            let voters: Vec<_> = voters.iter().copied().map(NodeId).collect();
-            plain(&refused_vote(
-                &voters,
-                NodeId(1),
-                VoteRefusal::AlreadyVoted { vote: NodeId(2) },
-            ))
+            plain(&refused_vote(&Refusals {
+                voters: voters.iter().copied().map(NodeId).collect(),
+                ground: Ground::VotedFor(NodeId(2)),
+            }))
         };
         assert_eq!(refused(&[2]), "B has voted for itself");
         assert_eq!(refused(&[3]), "C has voted for B");
