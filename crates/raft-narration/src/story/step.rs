@@ -7,6 +7,7 @@ mod checks;
 mod input;
 mod majority;
 mod notes;
+mod outline;
 mod outputs;
 mod rank;
 pub mod texts;

@@ -2,8 +2,9 @@
 
 use super::input::{is_reply, request};
 use super::majority::JointCount;
+use super::outline::Reply;
 use super::turn::{is_heartbeat, sends_heartbeat};
-use super::{Change, Facts, Variable, notes, outputs, texts};
+use super::{Change, Facts, Variable, notes, texts};
 use crate::format::{sentence, with_capital};
 use crate::i18n::{self, language};
 use crate::nouns::{self, node_name};
@@ -13,8 +14,8 @@ use raft_sim::edits::{Name, RuleName};
 use raft_sim::raft::{AppendReply, AppendSource, CommitReason, DropReason, Message, RoleReason};
 use raft_sim::story::describe_from;
 use raft_sim::{
-    Action, AskReason, Cluster, Event, EventKind, Index, LogId, LossReason, MessageContent, MessageKind,
-    NodeId, Observed, Packet, PacketKind, Record, Role, StoreEntry,
+    Action, AskReason, Cluster, EntryView, Event, EventKind, Index, LogId, LossReason, MessageContent,
+    MessageKind, NodeId, Observed, Packet, PacketKind, Record, Role, StoreEntry,
 };
 
 pub(super) fn caption(facts: &Facts<'_>, changes: &[Change], outputs: &[String]) -> Caption {
@@ -88,11 +89,19 @@ pub(super) fn entry_names(facts: &Facts<'_>, first: Index, last: Index) -> Strin
     entry_names_in(facts.cluster, facts.node, first, last)
 }
 
+/// Returns the only entry from `first` to `last`, if it is named by its content.
+pub(super) fn named_entry(
+    cluster: &Cluster,
+    node: Option<NodeId>,
+    first: Index,
+    last: Index,
+) -> Option<EntryView> {
+    let entry = cluster.entry(node.filter(|_| first == last)?, last);
+    entry.filter(|entry| !entry::is_bookkeeping(entry) && entry.store != Some(StoreEntry::Given))
+}
+
 fn entry_names_in(cluster: &Cluster, node: Option<NodeId>, first: Index, last: Index) -> String {
-    let entry = node
-        .filter(|_| first == last)
-        .and_then(|node| cluster.entry(node, last));
-    match entry.filter(|entry| !entry::is_bookkeeping(entry) && entry.store != Some(StoreEntry::Given)) {
+    match named_entry(cluster, node, first, last) {
         Some(entry) => nouns::command(&entry::label(cluster, &entry)),
         None => texts::entries(first.0, last.0),
     }
@@ -179,7 +188,7 @@ fn predicate(facts: &Facts<'_>) -> Option<String> {
                 kind: PacketKind::Answer(submission),
                 ..
             },
-        ) => outputs::answer(facts, packet, *submission),
+        ) => Reply::of(facts, packet, *submission).words(),
         EventKind::Delivered(packet) if packet.refusal && facts.node.is_none() => {
             texts::gets_no_result(&node_name(packet.name.from.node()?))
         }

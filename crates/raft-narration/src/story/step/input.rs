@@ -48,7 +48,7 @@ pub(super) fn title(facts: &Facts<'_>) -> String {
                 (PacketKind::Answer(submission), Some(from)) => {
                     texts::reply_of(&from, &request(facts.cluster, submission))
                 }
-                (kind, from) => match message_name(&facts.unmarked(*packet, facts.message())) {
+                (kind, from) => match message_name(facts.unmarked(*packet, facts.message()).kind) {
                     (name, false) if kind == HEARTBEAT && name == "AppendEntries" => {
                         texts::from_node(&texts::APPEND_AS_HEARTBEAT, &from.unwrap_or_default())
                     }
@@ -81,12 +81,12 @@ fn repeats_chunk(facts: &Facts<'_>) -> bool {
 
 /// Returns `true` for a reply to another node.
 pub(super) fn is_reply(packet: &Packet) -> bool {
-    message_name(packet).1
+    message_name(packet.kind).1
 }
 
 /// Returns the name of a request between nodes, and `true` if the message is the reply to it.
-pub(super) fn message_name(packet: &Packet) -> (String, bool) {
-    let name = match packet.kind {
+pub(super) fn message_name(kind: PacketKind) -> (String, bool) {
+    let name = match kind {
         PacketKind::Raft(kind) => format!("{kind:?}"),
         other => return ("InstallSnapshot".into(), other == PacketKind::ChunkReply),
     };
@@ -96,13 +96,23 @@ pub(super) fn message_name(packet: &Packet) -> (String, bool) {
     }
 }
 
+/// Returns what a client has asked for, if the cluster still knows it.
+pub(super) fn submitted(cluster: &Cluster, id: SubmissionId) -> Option<&ClientRequest> {
+    Some(
+        cluster
+            .submissions()
+            .find(|submission| submission.id == id)?
+            .command,
+    )
+}
+
 /// Returns a client's request as the log board writes it.
 pub(super) fn request(cluster: &Cluster, id: SubmissionId) -> String {
-    let mut submissions = cluster.submissions();
-    let text = match submissions
-        .find(|submission| submission.id == id)
-        .map(|submission| submission.command)
-    {
+    request_text(submitted(cluster, id))
+}
+
+pub(super) fn request_text(request: Option<&ClientRequest>) -> String {
+    let text = match request {
         Some(ClientRequest::Command(command)) => entry::command_text(command),
         Some(read) => read.to_string(),
         None => texts::REQUEST.into(),
