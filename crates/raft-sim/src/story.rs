@@ -30,7 +30,8 @@ pub use actions::acted;
 use clients::command;
 pub use clients::{answer, entry_text, store_entry};
 pub use edits::{
-    decision_says, departure_behind, harm_says, paper_says, quote_clause, rule_title, rule_value, verdict,
+    decision_matter, decision_says, departure_behind, harm_says, paper_says, quote_clause, rule_title,
+    rule_value, verdict,
 };
 #[doc(hidden)]
 pub use edits::{disputed_clause, own_clause};

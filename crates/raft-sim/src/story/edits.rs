@@ -35,75 +35,83 @@ pub fn rule_value(value: Value) -> String {
     }
 }
 
+/// The values that a decision is about, which [`decision_says`] names: a node, a term, an index, or two counts.
+#[must_use]
+pub fn decision_matter(decision: &Decision) -> [Option<Value>; 2] {
+    let input = |name| Some(decision.inputs.get(name));
+    match decision.rule {
+        RuleName::Vote | RuleName::Accept => [decision.from.map(Value::Node), None],
+        RuleName::NewTerm if decision.result.is_true() => [input(Name::Term), None],
+        RuleName::NewTerm => [input(Name::CurrentTerm), None],
+        RuleName::Win => [input(Name::Votes), input(Name::Nodes)],
+        RuleName::Delete => [input(Name::Index), None],
+        RuleName::Commit => [input(Name::N), None],
+        _ => [Some(decision.result), input(Name::CommitIndex)],
+    }
+}
+
 /// What a node does because of a decision: "votes for A".
 #[must_use]
 pub fn decision_says(language: Language, decision: &Decision) -> String {
-    let value = |name| rule_value(decision.inputs.get(name));
-    let from = decision
-        .from
-        .map(|node| node_name(node).to_string())
-        .unwrap_or_default();
-    let (term, ours, votes, nodes) = (
-        value(Name::Term),
-        value(Name::CurrentTerm),
-        value(Name::Votes),
-        value(Name::Nodes),
-    );
-    let (index, n, commit) = (value(Name::Index), value(Name::N), rule_value(decision.result));
+    let [first, second] = decision_matter(decision).map(|value| value.map(rule_value).unwrap_or_default());
     match (decision.rule, decision.result.is_true()) {
         (RuleName::NewTerm, true) => say!(
             language,
-            "forgets its vote and follows in term {term}",
-            "vergisst seine Stimme und folgt in Term {term}"
+            "forgets its vote and follows in term {first}",
+            "vergisst seine Stimme und folgt in Term {first}"
         ),
-        (RuleName::NewTerm, false) => say!(language, "stays in term {ours}", "bleibt in Term {ours}"),
-        (RuleName::Vote, true) => say!(language, "votes for {from}", "stimmt für {from}"),
-        (RuleName::Vote, false) => say!(language, "does not vote for {from}", "stimmt nicht für {from}"),
+        (RuleName::NewTerm, false) => say!(language, "stays in term {first}", "bleibt in Term {first}"),
+        (RuleName::Vote, true) => say!(language, "votes for {first}", "stimmt für {first}"),
+        (RuleName::Vote, false) => say!(language, "does not vote for {first}", "stimmt nicht für {first}"),
         (RuleName::Win, true) => say!(
             language,
-            "wins with {votes} of {nodes} votes",
-            "gewinnt mit {votes} von {nodes} Stimmen"
+            "wins with {first} of {second} votes",
+            "gewinnt mit {first} von {second} Stimmen"
         ),
         (RuleName::Win, false) => say!(
             language,
-            "has not won with {votes} of {nodes} votes",
-            "hat mit {votes} von {nodes} Stimmen nicht gewonnen"
+            "has not won with {first} of {second} votes",
+            "hat mit {first} von {second} Stimmen nicht gewonnen"
         ),
         (RuleName::Accept, true) => say!(
             language,
-            "accepts an append from {from}",
-            "nimmt eine Append-Nachricht von {from} an"
+            "accepts an append from {first}",
+            "nimmt eine Append-Nachricht von {first} an"
         ),
         (RuleName::Accept, false) => say!(
             language,
-            "refuses an append from {from}",
-            "lehnt eine Append-Nachricht von {from} ab"
+            "refuses an append from {first}",
+            "lehnt eine Append-Nachricht von {first} ab"
         ),
         (RuleName::Delete, true) => say!(
             language,
-            "deletes its log from entry {index} on",
-            "löscht sein Log ab Eintrag {index}"
+            "deletes its log from entry {first} on",
+            "löscht sein Log ab Eintrag {first}"
         ),
         (RuleName::Delete, false) => say!(
             language,
-            "keeps its entry {index}",
-            "behält seinen Eintrag {index}"
+            "keeps its entry {first}",
+            "behält seinen Eintrag {first}"
         ),
-        (RuleName::Commit, true) => say!(language, "commits up to entry {n}", "committet bis Eintrag {n}"),
+        (RuleName::Commit, true) => say!(
+            language,
+            "commits up to entry {first}",
+            "committet bis Eintrag {first}"
+        ),
         (RuleName::Commit, false) => say!(
             language,
-            "does not commit entry {n}",
-            "committet Eintrag {n} nicht"
+            "does not commit entry {first}",
+            "committet Eintrag {first} nicht"
         ),
         _ if decision.result == decision.inputs.get(Name::CommitIndex) => say!(
             language,
-            "keeps its commit index at {commit}",
-            "lässt seinen Commit-Index bei {commit}"
+            "keeps its commit index at {first}",
+            "lässt seinen Commit-Index bei {first}"
         ),
         _ => say!(
             language,
-            "raises its commit index to {commit}",
-            "erhöht seinen Commit-Index auf {commit}"
+            "raises its commit index to {first}",
+            "erhöht seinen Commit-Index auf {first}"
         ),
     }
 }

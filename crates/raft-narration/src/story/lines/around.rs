@@ -11,8 +11,9 @@ use crate::format::with_capital;
 use crate::i18n;
 use crate::story::about::About;
 use crate::story::texts::{leads, names, was_leader};
-use raft_sim::edits::{Decision, Name, RuleName};
+use raft_sim::edits::Decision;
 use raft_sim::raft::{AppendSource, ChangeError, Configuration, HaltReason, Outcome, RoleReason};
+use raft_sim::story::decision_matter;
 use raft_sim::{Event, EventKind, Index, Instant, Invariant, Micros, NodeId, Record, Role, Term, Violation};
 
 /// The story reports a late answer if a node answers a command at least this long after the commit.
@@ -483,17 +484,9 @@ fn with_repair(repair: Repair, content: LineContent) -> LineContent {
 
 /// Returns `true` if a rule has decided the same about the same node, term or entry.
 fn is_repetition(first: &Decision, again: &Decision) -> bool {
-    let has_same = |name| first.inputs.get(name) == again.inputs.get(name);
-    let has_same_matter = match again.rule {
-        RuleName::Vote | RuleName::Accept => first.from == again.from,
-        RuleName::NewTerm if again.result.is_true() => has_same(Name::Term),
-        RuleName::NewTerm => has_same(Name::CurrentTerm),
-        RuleName::Win => has_same(Name::Votes) && has_same(Name::Nodes),
-        RuleName::Delete => has_same(Name::Index),
-        RuleName::Commit => has_same(Name::N),
-        _ => has_same(Name::CommitIndex),
-    };
-    first.rule == again.rule && first.result == again.result && has_same_matter
+    first.rule == again.rule
+        && first.result == again.result
+        && decision_matter(first) == decision_matter(again)
 }
 
 #[cfg(test)]
