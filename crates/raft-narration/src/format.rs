@@ -40,6 +40,9 @@ pub fn with_unit(number: f64, unit: &str) -> String {
     }
 }
 
+/// From this many microseconds on, a duration is given in seconds.
+const SECONDS_FROM: u64 = 10_000_000;
+
 /// Formats a duration, such as `900 µs`, `1.2 ms`, `143 ms` or `61.5 s`.
 pub fn span(span: Micros) -> String {
     match span.0 {
@@ -48,16 +51,24 @@ pub fn span(span: Micros) -> String {
             let (whole, rest, point) = (span.0 / 1_000, span.0 % 1_000 / 100, language().point());
             format!("{whole}{point}{rest} ms")
         }
-        1_000..10_000_000 => format!("{} ms", span.0 / 1_000),
-        _ => {
-            let (whole, rest, point) = (
-                span.0 / 1_000_000,
-                span.0 % 1_000_000 / 100_000,
-                language().point(),
-            );
-            format!("{whole}{point}{rest} s")
-        }
+        1_000..SECONDS_FROM => format!("{} ms", span.0 / 1_000),
+        _ => tenths(span),
     }
+}
+
+/// Formats a range of durations. Both ends have the same unit if both last seconds: `6.0 s – 12.0 s`.
+pub fn span_range([min, max]: [Micros; 2]) -> String {
+    let start = if max.0 >= SECONDS_FROM && min.0 >= 1_000_000 {
+        tenths(min)
+    } else {
+        span(min)
+    };
+    format!("{start}\u{a0}\u{2013} {}", span(max))
+}
+
+fn tenths(span: Micros) -> String {
+    let (whole, rest, point) = (span.0 / 1_000_000, span.0 / 100_000 % 10, language().point());
+    format!("{whole}{point}{rest} s")
 }
 
 /// Formats a duration in seconds, rounded down to two decimals: `0.31 s`.
@@ -120,5 +131,8 @@ mod tests {
         assert_eq!(span(Micros(1_250)), "1.2 ms");
         assert_eq!(span(Micros(900)), "900 \u{b5}s");
         assert_eq!(span(Micros(61_500_000)), "61.5 s");
+        let range = |millis: [u64; 2]| span_range(millis.map(Micros::from_millis));
+        assert_eq!(range([150, 300]), "150 ms\u{a0}\u{2013} 300 ms");
+        assert_eq!(range([6_000, 12_000]), "6.0 s\u{a0}\u{2013} 12.0 s");
     }
 }

@@ -3,7 +3,7 @@
 use crate::conditions::presets::Preset;
 use crate::conditions::rule::Rule;
 use crate::conditions::variant::Variant;
-use crate::format::span;
+use crate::format::span_range;
 use crate::i18n::Text;
 use raft_sim::{Cluster, Micros, NodeId, say};
 
@@ -16,7 +16,7 @@ pub fn preset_chosen(chosen: &Preset, timeouts: Option<[[Micros; 2]; 2]>) -> Str
             "{name}: Die Bedingungen gelten ab jetzt für alle Verbindungen und Platten."
         );
     };
-    let [old, new] = timeouts.map(|[min, max]| format!("{}\u{a0}\u{2013} {}", span(min), span(max)));
+    let [old, new] = timeouts.map(span_range);
     say!(
         "{name} conditions apply to all links, disks and timeouts. Timeouts: {new}, previously {old}.",
         "{name}: Die Bedingungen gelten für alle Verbindungen, Platten und Timeouts. Timeouts: {new}, vorher {old}."
