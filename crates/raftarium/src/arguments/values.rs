@@ -7,14 +7,22 @@ use std::fmt;
 use std::num::NonZero;
 use std::ops::{Range, RangeInclusive};
 
+const TOO_LONG: &str = "the duration is too long";
+
 /// Parses a duration: `500ms`, `90s`, `1h 30m`, `2d`.
 pub(crate) fn duration(text: &str) -> Result<Micros, String> {
-    let span = SpanParser::new().parse_span(text.trim());
-    let length = span.and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()));
-    let micros = length.ok().and_then(|length| length.as_micros().try_into().ok());
-    micros.map(Micros).ok_or_else(|| {
-        "write numbers with units, the largest first, as in 500ms, 90s, 1h 30m or 2d, for at most 7000000d".to_owned()
-    })
+    let span = SpanParser::new()
+        .parse_span(text.trim())
+        .map_err(|error| match error.is_range() {
+            true => TOO_LONG.to_owned(),
+            false => format!("write numbers with units, the largest first, as in 90s or 1h 30m ({error})"),
+        })?;
+    if span.is_negative() {
+        return Err("the duration is negative".to_owned());
+    }
+    let length = span.to_duration(SpanRelativeTo::days_are_24_hours());
+    let length = length.map_err(|_| "write months and years as days, as in 30d")?;
+    Ok(Micros(length.as_micros().try_into().map_err(|_| TOO_LONG)?))
 }
 
 /// Parses a range of numbers, which excludes its end: `0..5000` or `..5000`.
@@ -91,17 +99,20 @@ mod tests {
     }
 
     #[test]
-    fn duration_argument_that_overflows_or_is_negative_is_rejected() {
+    fn error_for_a_duration_names_the_cause() {
         assert_eq!(duration("7000000d"), Ok(Micros(604_800_000_000_000_000)));
-        for text in [
-            "600000y",
-            "300000y 300000y",
-            "18446744073709551615s 1000ms",
-            "500ms18446744073709551615.5s",
-            "-5s",
-            "5s ago",
+        for (text, cause) in [
+            ("8000000d", "too long"),
+            ("600000y", "too long"),
+            ("18446744073709551615s 1000ms", "too big"),
+            ("-5s", "negative"),
+            ("5s ago", "negative"),
+            ("1y", "as days"),
+            ("2mo", "as days"),
+            ("30m 1h", "the largest first"),
+            ("90", "unit"),
         ] {
-            assert!(duration(text).unwrap_err().contains("at most"), "{text}");
+            assert!(duration(text).unwrap_err().contains(cause), "{text}");
         }
     }
 
