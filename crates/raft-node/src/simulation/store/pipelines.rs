@@ -145,12 +145,11 @@ fn node_that_is_stopping_sends_replies_as_soon_as_their_writes_are_committed() {
 /// Each change between two kinds of commands waits for the network. The client checks the time between two replies.
 #[test]
 fn slow_pipeline_gets_its_first_replies_while_the_rest_runs() {
-    for seed in 0..sweep::cases(6) {
+    for (seed, other) in (0..).zip(["TTL x", "PING", "ONCE ID SET y 1"].repeat(2)) {
         run_quietly(async move |cluster| {
             let random = Random::new(seed);
             let node = random.pick(&roles(cluster)?);
             cluster.network.state().extra_delay_ms = 60;
-            let other = ["TTL x", "PING", "ONCE ID SET y 1"][seed as usize % 3];
             let pair = |id: i64| ["INCR x".to_owned(), other.replace("ID", &id.to_string())];
             let commands: Vec<_> = (1..=80).flat_map(pair).collect();
             let started = Instant::now();
