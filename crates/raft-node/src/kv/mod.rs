@@ -84,7 +84,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// the work of a transaction and the size of the store.
 ///
 /// Version 3 has more commands for strings and expiry, and lets a transaction depend on the result of a search.
-pub const VERSION: u32 = 3;
+///
+/// Version 4 adds decimal numbers in `INCRBYFLOAT`, where version 3 adds doubles.
+pub const VERSION: u32 = 4;
 /// The start of the error for a [`Request::Once`] whose id was used for another request.
 pub const ID_WAS_USED: &str = "ERR the id was used";
 

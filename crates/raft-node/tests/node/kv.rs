@@ -233,6 +233,87 @@ fn commands_of_version_3_answer_as_in_redis() {
     }
 }
 
+/// Returns the reply to `INCRBYFLOAT`, which must be the same alone, in a transaction and with an id.
+fn add_float(version: u32, before: &str, step: &str) -> Reply {
+    let mut log = Log {
+        version,
+        ..Log::default()
+    };
+    log.run(&format!("MSET a {before} b {before} c {before}"));
+    let reply = log.run(&format!("INCRBYFLOAT a {step}"));
+    let replies = log.exec(&[], &[&format!("INCRBYFLOAT b {step}")]);
+    assert_eq!(replies, Reply::List(vec![reply.clone()]));
+    assert_eq!(log.once("id", &format!("INCRBYFLOAT c {step}")), reply);
+    let stored = match &reply {
+        Reply::Error(_) => bytes(before),
+        sum => sum.clone(),
+    };
+    assert_eq!(log.run("MGET a b c"), Reply::List(vec![stored; 3]));
+    reply
+}
+
+#[test]
+fn incrbyfloat_is_exact_to_17_decimals_and_keeps_its_sums_in_entries_of_version_3() {
+    for (before, step, exact, released) in [
+        ("9007199254740993", "0", "9007199254740993", "9007199254740992"),
+        (
+            "18446744073709551614",
+            "1",
+            "18446744073709551615",
+            "18446744073709552000",
+        ),
+        (
+            "-9223372036854775807",
+            "-1",
+            "-9223372036854775808",
+            "-9223372036854776000",
+        ),
+        ("1", "1e-17", "1.00000000000000001", "1"),
+        (
+            "1234567890123456.7",
+            "0.01",
+            "1234567890123456.71",
+            "1234567890123456.8",
+        ),
+        (
+            "1e30",
+            "1",
+            "1000000000000000000000000000001",
+            "1000000000000000000000000000000",
+        ),
+    ] {
+        assert_eq!(add_float(VERSION, before, step), bytes(exact));
+        assert_eq!(add_float(3, before, step), bytes(released));
+    }
+}
+
+#[test]
+fn incrbyfloat_takes_the_same_numbers_in_every_version() {
+    let too_long = format!("1.{}", "0".repeat(6_000));
+    for version in 3..=VERSION {
+        for (before, step, sum) in [
+            (".5", "5.", "5.5"),
+            ("-.5", "+.25", "-0.25"),
+            ("010.50", "+1E+2", "110.5"),
+            ("99.5", "0.5", "100"),
+            ("-0", "-0.0", "0"),
+            ("0", "-4e-18", "0"),
+            ("0", "-6e-18", "-0.00000000000000001"),
+            ("1e308", "-1e308", "0"),
+            ("1", "1e-99999999999999999999", "1"),
+            ("1", "0e999999999", "1"),
+        ] {
+            assert_eq!(add_float(version, before, step), bytes(sum), "{before} + {step}");
+        }
+        for step in ["", ".", "nan", "1_000", "1,5", "1e", "--1", &too_long] {
+            assert_error(&add_float(version, "1", step), "ERR value is not a valid float");
+        }
+        for (before, step) in [("1e308", "1e308"), ("1", "1e999999999"), ("inf", "-inf")] {
+            assert_error(&add_float(version, before, step), "ERR increment would produce");
+        }
+    }
+}
+
 #[test]
 fn flush_aborts_transactions_and_notifies_listeners() {
     let (mut log, (sender, received_changes)) = (Log::default(), std::sync::mpsc::channel());
