@@ -77,7 +77,7 @@ pub(crate) fn check_member(node: NodeId, members: &Members) -> Result<(), String
 
 /// Checks a node that has opened a connection. The error is the reason for a refusal.
 pub(crate) fn check_caller(caller: Caller, own: Own, members: &Members) -> Result<(), String> {
-    check_cluster(caller, own, members)?;
+    check_cluster(caller.node, caller.cluster, own, members)?;
     check_against_log(caller, members)?;
     check_admission(caller, members)
 }
@@ -96,9 +96,10 @@ pub(crate) fn refused_with(hello: &Envelope, refusal: &str, own: Own, members: &
     refused_by(hello.from, refusal)
 }
 
-fn check_cluster(caller: Caller, own: Own, members: &Members) -> Result<(), String> {
-    if is_stranger(caller.cluster, members) {
-        return Err(stranger_message(caller.node, own.node, members));
+/// Refuses a peer whose [`Identity::cluster`] shows that it is a stranger.
+pub(crate) fn check_cluster(peer: NodeId, theirs: u64, own: Own, members: &Members) -> Result<(), String> {
+    if is_stranger(theirs, members) {
+        return Err(stranger_message(peer, own.node, members));
     }
     Ok(())
 }
@@ -177,7 +178,7 @@ pub(super) fn check_hello(
         cluster: hello.cluster,
         backup: hello.backup,
     };
-    check_cluster(caller, own, members).map_err(Rejection::Refuse)?;
+    check_cluster(caller.node, caller.cluster, own, members).map_err(Rejection::Refuse)?;
     check_against_log(caller, members).map_err(Rejection::Refuse)?;
     check_own_disk(caller.node, hello, own, is_empty, members)?;
     check_backup(caller.node, theirs, own, is_empty, members)?;

@@ -59,6 +59,9 @@ pub(super) struct Hello {
     pub(super) timeline: u64,
     #[prost(uint64, tag = "17")]
     pub(super) log_time_ms: u64,
+    /// The start that `refusal` is about. Two nodes may run under one number, and the answer can reach the other one.
+    #[prost(message, optional, tag = "18")]
+    pub(super) refused: Option<DiskState>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -130,6 +133,7 @@ impl Hello {
             your_uptime_us: None,
             timeline: 0,
             log_time_ms: 0,
+            refused: None,
         }
     }
 

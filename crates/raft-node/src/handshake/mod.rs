@@ -11,6 +11,8 @@ mod peers;
 #[cfg(test)]
 mod tests;
 
+#[cfg(any(feature = "grpc", feature = "zeromq"))]
+pub(crate) use checks::check_cluster;
 pub(crate) use checks::{
     Caller, Halt, check_caller, check_member, is_refused_for_delay, refusal_to_log, refused_by, refused_with,
 };

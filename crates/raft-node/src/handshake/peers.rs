@@ -152,8 +152,10 @@ impl Peers {
 
     fn open(&mut self, node: NodeId) {
         if let Some(peer) = self.peers.get_mut(&node) {
-            peer.is_open = true;
-            peer.warning.clear();
+            // While the peer stays open, a warning is about another node with its number.
+            if !std::mem::replace(&mut peer.is_open, true) {
+                peer.warning.clear();
+            }
             self.outbox.extend(peer.held.drain(..));
         }
     }
@@ -240,6 +242,7 @@ impl Peers {
                 founding.meet(from, &hello);
             }
         } else if !hello.refusal.is_empty()
+            && (hello.refused).is_none_or(|start| start.is_same_run(own.disk, own.run))
             && !is_stranger(hello.cluster, &self.members)
             && !is_refused_for_delay(&hello.refusal, envelope, own, &self.members)
         {
@@ -255,7 +258,7 @@ impl Peers {
         if hello.wants_answer
             || (hello.refusal.is_empty() && refusal.is_some() && self.members.is_removed(from))
         {
-            self.queue_hello(from, refusal);
+            self.queue_hello(from, refusal.map(|text| (hello.own, text)));
             // The peer drops messages that arrive before the hello.
             self.outbox[opened..].rotate_right(1);
         }
@@ -313,7 +316,7 @@ impl Peers {
         }
     }
 
-    fn queue_hello(&mut self, to: NodeId, refusal: Option<String>) {
+    fn queue_hello(&mut self, to: NodeId, refusal: Option<(DiskState, String)>) {
         let (own, now, hello) = (self.own, self.host.now(), self.hello(to));
         let steady_now = self.clock.now();
         let Some(peer) = self.peer(to) else { return };
@@ -321,7 +324,8 @@ impl Peers {
         let hello = Hello {
             accepted: peer.accepted.filter(|_| refusal.is_none()),
             wants_answer: (!peer.is_open || peer.wall_clock(steady_now).is_none()) && refusal.is_none(),
-            refusal: refusal.unwrap_or_default(),
+            refused: refusal.as_ref().map(|(start, _)| *start),
+            refusal: refusal.map(|(_, text)| text).unwrap_or_default(),
             ..hello
         };
         self.outbox.push(hello.envelope(own, to));

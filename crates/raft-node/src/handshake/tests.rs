@@ -241,3 +241,33 @@ fn advice_in_the_refusal_of_a_stranger_is_not_passed_on() {
         assert_eq!(text.contains("remove node 1"), is_quoted, "{text}");
     }
 }
+
+#[test]
+fn refusal_of_a_twin_does_not_alarm_the_real_node_and_is_logged_once() {
+    let identity = |cluster| Identity { cluster, backup: 0 };
+    // The twin is of another cluster, or has lost its disk.
+    for cluster in [6, 0] {
+        let (mut refusing, ..) = node(1, identity(5));
+        let (mut real, ..) = node(2, identity(5));
+        let (mut twin, ..) = node(2, identity(cluster));
+        twin.own.disk = 99;
+        let deliver = |from: &mut Peers, to: &mut Peers| {
+            for hello in std::mem::take(&mut from.outbox) {
+                to.handle_hello(&hello, &configuration()).unwrap();
+            }
+        };
+        real.is_open(NodeId(1));
+        deliver(&mut real, &mut refusing);
+        deliver(&mut refusing, &mut real);
+        deliver(&mut real, &mut refusing);
+
+        twin.is_open(NodeId(1));
+        deliver(&mut twin, &mut refusing);
+        deliver(&mut refusing, &mut real);
+        assert_eq!(real.last_warning(NodeId(1)), "");
+        real.greet_members(&Configuration::of([NodeId(1)]).unwrap());
+        deliver(&mut real, &mut refusing);
+        assert!(refusing.last_warning(NodeId(2)).starts_with("refuses node 2"));
+        assert!(refusing.admits(NodeId(2)) && real.admits(NodeId(1)));
+    }
+}

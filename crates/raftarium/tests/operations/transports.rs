@@ -1,6 +1,6 @@
 //! Tests gRPC and ZeroMQ between real processes, and with the standard clients of both.
 
-use crate::{Cluster, STEP_TIMEOUT, assert_done, free_ports};
+use crate::{Cluster, STEP_TIMEOUT, assert_done, free_ports, node_section};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -37,6 +37,36 @@ fn node_with_a_wiped_disk_ends_on_every_transport() {
         );
         assert!(cluster.node_logs().contains("with another disk"), "{transport}");
         cluster.wait_for("a write", || cluster.run("shell set x 1").status == Some(0));
+    }
+}
+
+#[test]
+fn leftover_node_that_runs_beside_the_real_one_learns_that_it_is_a_stranger() {
+    for transport in ["grpc", "zeromq"] {
+        let mut cluster = start(with_transport("beside", transport));
+        assert_done(&cluster.run("snapshot 3"));
+        (1..=3).for_each(|node| cluster.kill(node));
+        let old = cluster.directory.join("old");
+        std::fs::create_dir(&old).unwrap();
+        for name in ["node-1", "node-2", "node-3"] {
+            std::fs::rename(cluster.directory.join(name), old.join(name)).unwrap();
+        }
+        let cluster = start(cluster);
+
+        let section = node_section(3, free_ports(3).try_into().unwrap());
+        cluster.copy_config("old.toml", |text| {
+            let others = text.split_once("[nodes.3]").unwrap().0;
+            format!("data = \"old\"\n{others}{section}")
+        });
+        let log = old.join("3.txt");
+        let mut stranger = cluster.command_with("old.toml", "node --with-parent -n 3");
+        stranger.stderr(std::fs::File::create(&log).unwrap());
+        let _stranger = KillOnDrop(stranger.spawn().unwrap());
+        cluster.wait_for("the stranger's warning", || {
+            (std::fs::read_to_string(&log).unwrap()).contains("belong to different clusters")
+        });
+        let logs = cluster.node_logs();
+        assert!(!logs.contains("refuses this node"), "{logs}");
     }
 }
 

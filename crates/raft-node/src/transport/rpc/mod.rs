@@ -26,13 +26,17 @@ pub(super) struct Identity {
     node: u32,
     #[prost(fixed32, tag = "2")]
     cluster: u32,
+    /// The random id of the cluster, or zero if it is unknown.
+    #[prost(fixed64, tag = "3")]
+    random_id: u64,
 }
 
 impl Identity {
-    pub(super) const fn of(inbox: &Inbox) -> Self {
+    pub(super) fn of(inbox: &Inbox) -> Self {
         Self {
             node: inbox.own().node.0,
             cluster: inbox.own().cluster.0,
+            random_id: inbox.members().identity().cluster,
         }
     }
 }

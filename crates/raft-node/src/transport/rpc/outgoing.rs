@@ -1,5 +1,6 @@
 //! Keeps the connections to other nodes open: two for each node, so that votes never wait for entries.
 
+use crate::handshake::check_cluster;
 use crate::transport::rpc::snapshot::{Chunks, split};
 use crate::transport::rpc::{ANSWER_TIMEOUT, Identity, Queue, Runtime};
 use crate::transport::{Inbox, SAME_CLUSTER_HINT, TransportError, is_bulk};
@@ -152,8 +153,15 @@ async fn call<C: Client>(
     for address in inbox.members().addresses(to) {
         let called = timeout(limit, async {
             let mut client = C::connect(settings, to, &address, unacknowledged_max).await?;
-            let Identity { node, cluster } = client.identify().await?;
+            let Identity {
+                node,
+                cluster,
+                random_id,
+            } = client.identify().await?;
             if (node, cluster) == (to.0, own.cluster) {
+                // Only here can a stranger learn what it is: the answer to its hello goes to the real node's address.
+                check_cluster(to, random_id, inbox.own(), inbox.members())
+                    .map_err(|text| io::Error::new(ErrorKind::PermissionDenied, text))?;
                 return Ok(client);
             }
             let text = format!(
