@@ -29,6 +29,7 @@ pub mod monitor;
 mod mutex;
 mod node;
 mod options;
+mod port;
 mod replica;
 mod restore;
 mod salvage;

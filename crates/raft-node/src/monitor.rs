@@ -11,7 +11,8 @@ use crate::{Node, StateMachine};
 /// Serves a node's status, metrics and tape over HTTP, until the result is dropped.
 ///
 /// # Errors
-/// The address is in use, or other machines can reach it. That needs a password: see [`serve_with`].
+/// The address is in use, or other machines can reach it. That needs a password, and TLS or a trusted network:
+/// see [`serve_with`].
 pub fn serve<M: StateMachine>(node: &Node<M>, address: &str) -> Result<Server, ServeError> {
     let settings = Settings {
         http: Some(address.to_owned()),

@@ -126,7 +126,7 @@ enum Command {
     Restore(restore::Args),
     /// Make a backup from the best of the disks and backups that are left, when the majority is lost.
     Salvage(salvage::Args),
-    /// Create TLS certificates for the connections between nodes.
+    /// Create TLS certificates for the connections of nodes and clients.
     Certs(certs::Args),
     /// Save the recent history of a running cluster to a file, and examine it.
     Incident(incident::Args),

@@ -8,6 +8,6 @@ pub(crate) mod config;
 pub(crate) mod data_directory;
 mod founding;
 pub(crate) mod logger;
-mod peer_ports;
 pub(crate) mod process;
 pub(crate) mod removed;
+mod unencrypted_port;

@@ -24,6 +24,7 @@ pub use feed::Feed;
 pub use tls::Certificate;
 
 use crate::kv::KeyValue;
+use crate::port::{Guard, Port, without_password};
 use crate::server::clients::Clients;
 use crate::server::requests::Requests;
 use crate::{Node, NodeId, StateMachine};
@@ -71,8 +72,11 @@ pub struct Settings {
     /// An HTTP connection is closed after this time if it is idle, has not completed the headers of a request,
     /// or has stopped sending or reading a body. A watch sends a keep-alive after half of it.
     pub http_timeout: Duration,
-    /// If this is set, both ports accept only TLS connections.
+    /// If this is set, both ports accept only TLS connections. An address that other machines can reach needs this,
+    /// or [`Settings::trusted_network`].
     pub tls: Option<Certificate>,
+    /// Allows an address that other machines can reach without TLS. The password and all values then travel in clear.
+    pub trusted_network: bool,
     /// When the node's certificate expires, for the metrics.
     pub certificate_end: Option<SystemTime>,
     /// Interval between two comparisons of the nodes' data.
@@ -100,6 +104,7 @@ impl Default for Settings {
             limit: Duration::from_secs(4),
             http_timeout: Duration::from_secs(30),
             tls: None,
+            trusted_network: false,
             certificate_end: None,
             compare_every: Duration::from_secs(10),
             quota_bytes: default_quota::default_quota_bytes(),
@@ -120,6 +125,14 @@ impl Settings {
             .map(|address| bind(address, self))
             .collect::<Result<Vec<_>, _>>()
             .map(drop)
+    }
+
+    const fn guard(&self) -> Guard {
+        match (&self.tls, self.trusted_network) {
+            (Some(_), _) => Guard::Encryption,
+            (None, true) => Guard::TrustedNetwork,
+            (None, false) => Guard::None,
+        }
     }
 
     /// Returns the password that clients must send, if they need one.
@@ -149,6 +162,15 @@ pub enum ServeError {
     /// Other machines could reach the node without a password.
     #[error("{address} can be reached from other machines: set a password, or listen on 127.0.0.1")]
     NeedsPassword {
+        /// The address that other machines can reach.
+        address: SocketAddr,
+    },
+    /// Other machines could reach a port that is not encrypted.
+    #[error(
+        "{address} can be reached from other machines, and is not encrypted: set `Settings::tls`. Or, if you trust all \
+         who can reach that port or read its traffic, set `Settings::trusted_network`"
+    )]
+    NeedsEncryption {
         /// The address that other machines can reach.
         address: SocketAddr,
     },
@@ -266,17 +288,19 @@ fn runtime(threads: usize) -> Result<Runtime, ServeError> {
 
 fn bind(address: &str, settings: &Settings) -> Result<std::net::TcpListener, ServeError> {
     let failed = |error| ServeError::Listen {
-        address: address.to_owned(),
+        address: without_password(address),
         error,
     };
-    let listener = std::net::TcpListener::bind(address).map_err(failed)?;
+    let port = Port::resolve(address).map_err(failed)?;
+    if let (Some(address), None) = (port.beyond_loopback(), settings.needed_password()) {
+        return Err(ServeError::NeedsPassword { address });
+    }
+    let checked = port.check(settings.guard());
+    let addresses = checked.map_err(|address| ServeError::NeedsEncryption { address })?;
+    let listener = std::net::TcpListener::bind(&addresses[..]).map_err(failed)?;
     // The default backlog of 128 is short for a thousand clients that connect at once.
     let _ = socket2::SockRef::from(&listener).listen(1_024);
     listener.set_nonblocking(true).map_err(failed)?;
-    let address = listener.local_addr().map_err(failed)?;
-    if !address.ip().is_loopback() && settings.needed_password().is_none() {
-        return Err(ServeError::NeedsPassword { address });
-    }
     Ok(listener)
 }
 

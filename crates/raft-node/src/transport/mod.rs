@@ -28,8 +28,10 @@ pub use udp::Udp;
 pub use zeromq::ZeroMq;
 
 use crate::handshake::is_hello;
+use crate::port::{Guard, Port, without_password};
 use raft::{Envelope, Message};
 use std::io::{self, Read};
+use std::net::SocketAddr;
 use thiserror::Error;
 
 /// The maximum length of a message: one entry of the maximum size, and some room for the other fields.
@@ -81,6 +83,15 @@ pub enum TransportError {
         /// The error of the operating system.
         error: io::Error,
     },
+    /// Other machines could reach a port that is not encrypted.
+    #[error(
+        "{address} can be reached from other machines, and is not encrypted: use `listen_encrypted` of `Tcp` or \
+         `Grpc`. Or, if you trust all who can reach that port or read its traffic, use `listen_on_trusted_network`"
+    )]
+    NeedsEncryption {
+        /// The address that other machines can reach.
+        address: SocketAddr,
+    },
     /// The settings are invalid. The text explains how to fix them.
     #[error("{0}")]
     Settings(String),
@@ -89,7 +100,7 @@ pub enum TransportError {
 impl TransportError {
     fn listen(address: &str) -> impl FnOnce(io::Error) -> Self {
         move |error| Self::Listen {
-            address: address.to_owned(),
+            address: without_password(address),
             error,
         }
     }
@@ -97,6 +108,13 @@ impl TransportError {
     fn started_twice() -> Self {
         Self::Settings("a transport can start only once".to_owned())
     }
+}
+
+/// Returns the addresses that a transport may bind for `address`.
+fn addresses_to_bind(address: &str, guard: Guard) -> Result<Vec<SocketAddr>, TransportError> {
+    let port = Port::resolve(address).map_err(TransportError::listen(address))?;
+    port.check(guard)
+        .map_err(|address| TransportError::NeedsEncryption { address })
 }
 
 /// Returns whether a message may be large, and so needs another connection than votes and heartbeats.

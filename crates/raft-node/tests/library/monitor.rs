@@ -37,12 +37,16 @@ async fn monitor_shows_status_metrics_and_tape_and_can_start_in_async_code() {
 }
 
 #[test]
-fn monitor_needs_a_password_for_other_machines_and_checks_it() {
+fn monitor_needs_a_password_and_tls_for_other_machines_and_checks_the_password() {
     let node = node();
     let open = monitor::serve(&node, "0.0.0.0:0");
     assert!(matches!(open, Err(ServeError::NeedsPassword { .. })));
     let mut settings = Settings::default();
     (settings.http, settings.password) = (Some("127.0.0.1:0".to_owned()), Some("secret".to_owned()));
+    let mut in_clear = settings.clone();
+    in_clear.http = Some("0.0.0.0:0".to_owned());
+    let in_clear = monitor::serve_with(&node, in_clear);
+    assert!(matches!(in_clear, Err(ServeError::NeedsEncryption { .. })));
     let server = monitor::serve_with(&node, settings).unwrap();
     request(&server, "POST /v1/tape", r#"{"seconds": 60}"#).assert_status(401);
     request(&server, "GET /livez", "").assert_status(200);

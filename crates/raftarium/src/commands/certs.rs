@@ -6,7 +6,7 @@ use crate::arguments::values::number;
 use crate::error::{Error, reason};
 use crate::nodes::certificate_files::{Files, expires_soon};
 use crate::nodes::client_tls;
-use crate::nodes::config::Config;
+use crate::nodes::config::{Config, NodeConfig, host_of, is_loopback};
 use crate::output::date::Date;
 use crate::output::terminal::{note, say};
 use raft_node::NodeId;
@@ -64,6 +64,9 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
         say!(
             "Copy authority.pem, and node-N.pem and node-N.key of each node, to the same directory on its machine."
         );
+        if config.client_tls || has_remote_clients(&config) {
+            say!("Clients need only authority.pem.");
+        }
         say!("Keep authority.key secret: whoever has it can add nodes.");
         say!(
             "The certificates are valid for {} days. In the last 30 days, this command replaces them.",
@@ -76,7 +79,21 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
             path.display()
         ));
     }
+    if !config.client_tls && has_remote_clients(&config) {
+        note(&format!(
+            "the connections of clients are not encrypted yet: write client_tls = true at the top of {}. The nodes then accept only clients that use TLS",
+            path.display()
+        ));
+    }
     Ok(Outcome::Success)
+}
+
+fn has_remote_clients(config: &Config) -> bool {
+    let is_open = |node: &NodeConfig| {
+        let mut addresses = node.redis.iter().chain(&node.http);
+        addresses.any(|address| !is_loopback(host_of(&node.bind_address(address))))
+    };
+    config.nodes.values().any(is_open)
 }
 
 /// Makes the certificates that are missing, have no key, expire soon, or lack a name that clients need. Returns

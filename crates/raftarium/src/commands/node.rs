@@ -18,8 +18,8 @@ pub(crate) struct Args {
     /// Number of the node in that file.
     #[arg(short, long, value_name = "N", value_parser = number(1..=u32::MAX))]
     node: u32,
-    /// Listen for other nodes beyond loopback without certificates. Whoever reaches that port, or `fan_out`, needs no
-    /// password.
+    /// Allow ports beyond loopback that are not encrypted. The password and all values travel in clear, and whoever
+    /// reaches the port for the other nodes, or `fan_out`, needs no password.
     #[arg(long, env = "RAFTARIUM_TRUSTED_NETWORK", value_parser = switch)]
     trusted_network: bool,
     /// Has no effect. Scripts for a legacy `raft.ini` use this option.

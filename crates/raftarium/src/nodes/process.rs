@@ -3,10 +3,10 @@
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::{Config, NodeConfig, Protocol, host_of, is_loopback};
-use crate::nodes::{certificate_files, client_tls, founding, logger, peer_ports};
+use crate::nodes::{certificate_files, client_tls, founding, logger, unencrypted_port};
 use raft_node::kv::KeyValue;
 use raft_node::raft::RecoverError;
-use raft_node::server::{Feed, Server, Settings};
+use raft_node::server::{Feed, ServeError, Server, Settings};
 use raft_node::storage::{Segments, StorageError};
 #[cfg(feature = "grpc")]
 use raft_node::transport::Grpc;
@@ -28,7 +28,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 pub(crate) struct Permissions {
     /// HTTP clients may cut the connections to other nodes.
     pub(crate) faults: bool,
-    /// Other machines may reach the ports that neither a certificate nor the password guards.
+    /// Other machines may reach ports that are not encrypted.
     pub(crate) trusted_network: bool,
 }
 
@@ -47,13 +47,13 @@ pub(crate) fn run(
     log_start(config, node, addresses);
     warn_of_loopback_names(addresses);
     founding::check_bootstrap(config, node, addresses)?;
-    if !permissions.trusted_network {
-        peer_ports::check_guarded(config, addresses)?;
-    }
     let mut options = config.options(node);
     options.nodes_to_meet = founding::nodes_to_meet(config);
     let tls = certificate_files::read(config, node)?;
-    let start = listen(config.transport, addresses, tls).map_err(|error| start_error(error.into()))?;
+    let start = listen(config.transport, addresses, tls, permissions).map_err(|error| match error {
+        TransportError::NeedsEncryption { address } => unencrypted_port::for_nodes(config, address),
+        error => start_error(error.into()),
+    })?;
     let mut settings = Settings::default();
     let bind_address =
         |address: &Option<String>| address.as_deref().map(|address| addresses.bind_address(address));
@@ -62,13 +62,17 @@ pub(crate) fn run(
     settings.redis_addresses = config.redis_addresses();
     settings.faults = permissions.faults;
     settings.tls = client_tls::certificate(config, node)?;
+    settings.trusted_network = permissions.trusted_network;
     settings.certificate_end = certificate_files::end(config, node);
     if let Some(mib) = config.quota_mib {
         settings.quota_bytes = u64::from(mib.get()) << 20;
     }
     // Check the ports for clients first, so that the data directory does not change if another program uses one
     // of them.
-    settings.check().map_err(|error| Error::Node(error.to_string()))?;
+    settings.check().map_err(|error| match error {
+        ServeError::NeedsEncryption { address } => unencrypted_port::for_clients(config, address),
+        error => Error::Node(error.to_string()),
+    })?;
     let disk = Segments::open(
         &config.data_directory_of(node),
         NodeId(node),
@@ -95,13 +99,19 @@ pub(crate) fn run(
 /// Starts a node with a transport that already has its port.
 type Start = Box<dyn FnOnce(&Options, Segments, KeyValue) -> Result<Node<KeyValue>, StartError>>;
 
-fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Start, TransportError> {
+fn listen(
+    protocol: Protocol,
+    node: &NodeConfig,
+    tls: Option<Tls>,
+    permissions: Permissions,
+) -> Result<Start, TransportError> {
     fn with(transport: impl Transport) -> Start {
         Box::new(|options, disk, store| Node::start(options, disk, transport, store))
     }
     let address = &node.bind_address(&node.raft);
     let tcp = |tls| match tls {
         Some(tls) => Tcp::listen_encrypted(address, tls),
+        None if permissions.trusted_network => Tcp::listen_on_trusted_network(address),
         None => Tcp::listen(address),
     };
     Ok(match protocol {
@@ -110,13 +120,21 @@ fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Sta
         #[cfg(feature = "grpc")]
         Protocol::Grpc => with(match tls {
             Some(tls) => Grpc::listen_encrypted(address, tls)?,
+            None if permissions.trusted_network => Grpc::listen_on_trusted_network(address)?,
             None => Grpc::listen(address)?,
         }),
         #[cfg(feature = "zeromq")]
-        Protocol::ZeroMq => with(match &node.fan_out {
-            Some(fan_out) => ZeroMq::listen(address)?.with_fan_out(&node.bind_address(fan_out))?,
-            None => ZeroMq::listen(address)?,
-        }),
+        Protocol::ZeroMq => {
+            let zeromq = if permissions.trusted_network {
+                ZeroMq::listen_on_trusted_network(address)?
+            } else {
+                ZeroMq::listen(address)?
+            };
+            with(match &node.fan_out {
+                Some(fan_out) => zeromq.with_fan_out(&node.bind_address(fan_out))?,
+                None => zeromq,
+            })
+        }
         #[cfg(not(all(feature = "grpc", feature = "zeromq")))]
         _ => unreachable!("`check_built_in` has rejected {protocol:?}"),
     })

@@ -279,6 +279,27 @@ fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
     assert_has(&refused_with_status(4, &cluster, 1), &parts);
 }
 
+#[test]
+fn port_for_clients_beyond_loopback_needs_tls_or_a_trusted_network() {
+    for key in ["redis", "http"] {
+        let cluster = Cluster::configured("in-clear", 1, "password = \"secret\"\ncertificates = \"certs\"\n");
+        cluster.edit_config(|text| {
+            text.replace(&format!("{key} = \"127.0.0.1"), &format!("{key} = \"192.0.2.1"))
+        });
+        let certs = cluster.run("certs");
+        assert_has(
+            &refused(&cluster, 1),
+            &["client_tls = true", "RAFTARIUM_TRUSTED_NETWORK=1"],
+        );
+        assert_has(&certs.err, &["write client_tls = true"]);
+        // No machine has this address, so a node that may listen there fails for that reason.
+        let trusted = cluster.run("node --with-parent -n 1 --trusted-network");
+        assert_has(&trusted.err, &["error: cannot listen on 192.0.2.1"]);
+        cluster.edit_config(|text| format!("client_tls = true\n{text}"));
+        assert_has(&refused(&cluster, 1), &["cannot listen on 192.0.2.1"]);
+    }
+}
+
 /// No machine has the address 192.0.2.1, so a node that may listen there fails for that reason.
 #[test]
 fn port_that_the_password_does_not_guard_needs_certificates_or_a_trusted_network() {
@@ -292,6 +313,7 @@ fn port_that_the_password_does_not_guard_needs_certificates_or_a_trusted_network
     cluster.edit_config(|text| text.replace("raft = \"127.0.0.1", "raft = \"192.0.2.1"));
     let ways_out = [
         "raftarium certs",
+        "client_tls = true",
         "--trusted-network",
         "RAFTARIUM_TRUSTED_NETWORK=1",
     ];

@@ -4,9 +4,10 @@ mod client;
 mod codec;
 mod server;
 
+use crate::port::Guard;
 use crate::transport::grpc::client::Connection;
 use crate::transport::rpc::{Outgoing, Runtime};
-use crate::transport::{Inbox, Tls, Transport, TransportError};
+use crate::transport::{Inbox, Tls, Transport, TransportError, addresses_to_bind};
 use raft::Envelope;
 use std::io::{self, Read};
 use std::net::{SocketAddr, TcpListener};
@@ -36,26 +37,38 @@ impl std::fmt::Debug for Grpc {
 }
 
 impl Grpc {
-    /// Listens on an address such as `127.0.0.1:7001`; with port 0, the system chooses a port. Messages are
-    /// not encrypted, so use this only on one machine or in a trusted network.
+    /// Listens on a loopback address such as `127.0.0.1:7001`, without encryption. With port 0, the system chooses a
+    /// port.
     ///
     /// # Errors
-    /// The address cannot be used, for example because another program has the port.
+    /// Other machines can reach the address, or it cannot be used, for example because another program has the port.
     pub fn listen(address: &str) -> Result<Self, TransportError> {
-        Self::listen_with(address, None).map_err(TransportError::listen(address))
+        Self::listen_with(address, None, Guard::None)
     }
 
-    /// Like [`Grpc::listen`], but encrypts all messages, and accepts only nodes with their own certificate from
-    /// the same authority.
+    /// Like [`Grpc::listen`], but on any address. **Whoever reaches it can read and change all data.**
     ///
     /// # Errors
-    /// See [`Grpc::listen`].
-    pub fn listen_encrypted(address: &str, tls: Tls) -> Result<Self, TransportError> {
-        Self::listen_with(address, Some(tls.for_http2())).map_err(TransportError::listen(address))
+    /// The address cannot be used.
+    pub fn listen_on_trusted_network(address: &str) -> Result<Self, TransportError> {
+        Self::listen_with(address, None, Guard::TrustedNetwork)
     }
 
-    fn listen_with(address: &str, tls: Option<Tls>) -> io::Result<Self> {
-        let listener = TcpListener::bind(address)?;
+    /// Like [`Grpc::listen`], but on any address. Encrypts all messages, and accepts only nodes with their own
+    /// certificate from the same authority.
+    ///
+    /// # Errors
+    /// The address cannot be used.
+    pub fn listen_encrypted(address: &str, tls: Tls) -> Result<Self, TransportError> {
+        Self::listen_with(address, Some(tls.for_http2()), Guard::Encryption)
+    }
+
+    fn listen_with(address: &str, tls: Option<Tls>, guard: Guard) -> Result<Self, TransportError> {
+        Self::bind(&addresses_to_bind(address, guard)?, tls).map_err(TransportError::listen(address))
+    }
+
+    fn bind(addresses: &[SocketAddr], tls: Option<Tls>) -> io::Result<Self> {
+        let listener = TcpListener::bind(addresses)?;
         listener.set_nonblocking(true)?;
         Ok(Self {
             address: listener.local_addr()?,

@@ -20,6 +20,7 @@ pub(super) use stream::{Connect, PlainConnector, Stream, call};
 #[cfg(feature = "grpc")]
 pub(super) use tls::{check_certificate, explain, server_name};
 
+use crate::port::Guard;
 use crate::transport::tcp::connections::Connections;
 use crate::transport::tcp::handshake::{read_frame, write_frame};
 use crate::transport::tcp::outgoing::Sending;
@@ -27,7 +28,7 @@ use crate::transport::tcp::stream::linger_until_closed;
 #[cfg(feature = "tls")]
 use crate::transport::udp::Sessions;
 use crate::transport::warnings::Warnings;
-use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError, is_bulk};
+use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError, addresses_to_bind, is_bulk};
 use raft::{Envelope, Message, NodeId};
 use std::collections::HashMap;
 use std::io::{self, Read, Write};
@@ -90,17 +91,26 @@ impl Tcp {
         outgoing.values().all(Sending::is_idle)
     }
 
-    /// Listens on an address such as `127.0.0.1:7001`; with port 0, the system chooses a port. Messages are
-    /// not encrypted, so use this only on one machine or in a trusted network.
+    /// Listens on a loopback address such as `127.0.0.1:7001`, without encryption. With port 0, the system chooses a
+    /// port.
     ///
     /// # Errors
-    /// The address cannot be used, for example because another program has the port.
+    /// Other machines can reach the address, or it cannot be used, for example because another program has the port.
     pub fn listen(address: &str) -> Result<Self, TransportError> {
-        Self::listen_with(address, Arc::new(PlainConnector))
+        Self::listen_with(address, Arc::new(PlainConnector), Guard::None)
     }
 
-    fn listen_with(address: &str, connect: Arc<dyn Connect>) -> Result<Self, TransportError> {
-        let opened = TcpListener::bind(address).and_then(|listener| Ok((listener.local_addr()?, listener)));
+    /// Like [`Tcp::listen`], but on any address. **Whoever reaches it can read and change all data.**
+    ///
+    /// # Errors
+    /// The address cannot be used.
+    pub fn listen_on_trusted_network(address: &str) -> Result<Self, TransportError> {
+        Self::listen_with(address, Arc::new(PlainConnector), Guard::TrustedNetwork)
+    }
+
+    fn listen_with(address: &str, connect: Arc<dyn Connect>, guard: Guard) -> Result<Self, TransportError> {
+        let listener = TcpListener::bind(&addresses_to_bind(address, guard)?[..]);
+        let opened = listener.and_then(|listener| Ok((listener.local_addr()?, listener)));
         let (address, listener) = opened.map_err(TransportError::listen(address))?;
         Ok(Self {
             address,

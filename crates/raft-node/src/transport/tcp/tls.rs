@@ -3,6 +3,7 @@
 //! The certificate of node 2 has the DNS name `node-2.raft`, wherever the node runs. So a node can move to
 //! another machine, but cannot impersonate another node.
 
+use crate::port::Guard;
 use crate::transport::tcp::handshake::{self, TLS_HANDSHAKE};
 use crate::transport::tcp::stream::{Connect, NonBlocking, Stream, linger_until_closed, prepare};
 use crate::transport::{Inbox, Tcp, TransportError};
@@ -119,13 +120,13 @@ impl Tls {
 }
 
 impl Tcp {
-    /// Like [`Tcp::listen`], but encrypts all messages, and accepts only nodes with their own certificate
-    /// from the same authority. Requires the feature `tls`.
+    /// Like [`Tcp::listen`], but on any address. Encrypts all messages, and accepts only nodes with their own
+    /// certificate from the same authority. Requires the feature `tls`.
     ///
     /// # Errors
-    /// See [`Tcp::listen`].
+    /// The address cannot be used.
     pub fn listen_encrypted(address: &str, tls: Tls) -> Result<Self, TransportError> {
-        Self::listen_with(address, Arc::new(tls))
+        Self::listen_with(address, Arc::new(tls), Guard::Encryption)
     }
 }
 

@@ -4,14 +4,15 @@ mod client;
 mod fan_out;
 mod server;
 
+use crate::port::Guard;
 use crate::transport::rpc::{ANSWER_TIMEOUT, Outgoing, PING_EVERY, Runtime};
 use crate::transport::zeromq::client::Dealer;
-use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError};
+use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError, addresses_to_bind};
 use omq_tokio::endpoint::Host;
 use omq_tokio::{Endpoint, Options, Socket, SocketType};
 use raft::Envelope;
 use std::io::{self, Read};
-use std::net::{SocketAddr, ToSocketAddrs};
+use std::net::SocketAddr;
 
 const IDENTIFY: &[u8] = b"Identify";
 const SEND: &[u8] = b"Send";
@@ -27,6 +28,7 @@ pub struct ZeroMq {
     router: (Socket, SocketAddr),
     publisher: Option<(Socket, SocketAddr)>,
     outgoing: Outgoing<Dealer>,
+    guard: Guard,
 }
 
 impl std::fmt::Debug for ZeroMq {
@@ -38,20 +40,35 @@ impl std::fmt::Debug for ZeroMq {
 }
 
 impl ZeroMq {
-    /// Listens on an address such as `127.0.0.1:7001`; with port 0, the system chooses a port.
+    /// Listens on a loopback address such as `127.0.0.1:7001`, without encryption. With port 0, the system chooses a
+    /// port.
     ///
     /// # Errors
-    /// The address cannot be used, for example because another program has the port.
+    /// Other machines can reach the address, or it cannot be used, for example because another program has the port.
     pub fn listen(address: &str) -> Result<Self, TransportError> {
+        Self::listen_with(address, Guard::None)
+    }
+
+    /// Like [`ZeroMq::listen`], but on any address. **Whoever reaches it can read and change all data.**
+    ///
+    /// # Errors
+    /// The address cannot be used.
+    pub fn listen_on_trusted_network(address: &str) -> Result<Self, TransportError> {
+        Self::listen_with(address, Guard::TrustedNetwork)
+    }
+
+    fn listen_with(address: &str, guard: Guard) -> Result<Self, TransportError> {
         let runtime = Runtime::start("zeromq").map_err(TransportError::listen(address))?;
         Ok(Self {
-            router: bind(&runtime, address, SocketType::Router, options())?,
+            router: bind(&runtime, address, guard, SocketType::Router, options())?,
             publisher: None,
             outgoing: Outgoing::new(runtime, ()),
+            guard,
         })
     }
 
-    /// Also publishes every committed command on a PUB socket. **Whoever reaches that address reads them all.**
+    /// Also publishes every committed command on a PUB socket. **Whoever reaches that address reads them all.** So
+    /// one beyond loopback needs [`ZeroMq::listen_on_trusted_network`].
     ///
     /// A message has a topic and further frames. Indexes are decimal numbers.
     ///
@@ -75,7 +92,13 @@ impl ZeroMq {
     /// See [`ZeroMq::listen`].
     pub fn with_fan_out(mut self, address: &str) -> Result<Self, TransportError> {
         let runtime = &self.outgoing.runtime;
-        self.publisher = Some(bind(runtime, address, SocketType::Pub, fan_out::options())?);
+        self.publisher = Some(bind(
+            runtime,
+            address,
+            self.guard,
+            SocketType::Pub,
+            fan_out::options(),
+        )?);
         Ok(self)
     }
 
@@ -144,12 +167,13 @@ fn io_error(error: omq_tokio::Error) -> io::Error {
 fn bind(
     runtime: &Runtime,
     address: &str,
+    guard: Guard,
     kind: SocketType,
     options: Options,
 ) -> Result<(Socket, SocketAddr), TransportError> {
-    let resolved = address.to_socket_addrs().map(|mut found| found.next());
+    let resolved = addresses_to_bind(address, guard)?.first().copied();
     let bound = runtime.run(async move {
-        let mut address = resolved?.ok_or(io::ErrorKind::AddrNotAvailable)?;
+        let mut address = resolved.ok_or(io::ErrorKind::AddrNotAvailable)?;
         let socket = Socket::try_new(kind, options).map_err(io_error)?;
         if let Endpoint::Tcp { port, .. } = socket.bind(endpoint(address)).await.map_err(io_error)? {
             address.set_port(port);
