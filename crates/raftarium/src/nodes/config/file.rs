@@ -28,7 +28,7 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
     let config_directory = path.parent().unwrap_or(Path::new("."));
     let extension = path.extension().unwrap_or_default();
     let (mut config, former_data) = if extension.eq_ignore_ascii_case("ini") {
-        parse_ini(text, config_directory)?
+        parse_ini(text, config_directory).map_err(|problem| without_password(&problem))?
     } else {
         let config: Config = toml::from_str(text)
             .map_err(|error| pasted_character(text).unwrap_or_else(|| describe(&error, text)))?;
@@ -38,7 +38,11 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
     if str::from_utf8(bytes).is_err() {
         check_encoding(&config, text)?;
     }
+    for warning in &mut config.warnings {
+        *warning = without_password(warning);
+    }
     check_numbers(&config)?;
+    check_no_password_in_addresses(&config)?;
     check_transport(&config)?;
     // An empty password counts as none, and nodes without a password refuse clients that send one.
     config.password.take_if(|password| password.is_empty());
@@ -78,7 +82,16 @@ fn describe(error: &toml::de::Error, text: &str) -> String {
     } else {
         ""
     };
-    format!("line {line}, column {column}: {problem}{advice}")
+    without_password(&format!("line {line}, column {column}: {problem}{advice}"))
+}
+
+/// Shortens a message that quotes the file. What stands before an `@` may be the password in a URL.
+fn without_password(message: &str) -> String {
+    let Some((before, after)) = message.rsplit_once('@') else {
+        return message.to_owned();
+    };
+    let quote_start = before.find(['"', '`', '[']).map_or(0, |quote| quote + 1);
+    format!("{}...@{after}", &before[..quote_start])
 }
 
 /// Names a character from a web page or a word processor that breaks the syntax. The parser would quote a line that
@@ -190,6 +203,27 @@ fn check_numbers(config: &Config) -> Result<(), String> {
     }
 }
 
+/// An address is logged, and told to other nodes and clients. A password in it would also guard nothing.
+fn check_no_password_in_addresses(config: &Config) -> Result<(), String> {
+    for (number, node) in &config.nodes {
+        for (key, address) in [
+            ("raft", Some(&node.raft)),
+            ("redis", node.redis.as_ref()),
+            ("http", node.http.as_ref()),
+            ("fan_out", node.fan_out.as_ref()),
+            ("listen", node.listen.as_ref()),
+        ] {
+            if address.is_some_and(|address| address.contains(['@', '='])) {
+                return Err(format!(
+                    "`{key}` of node {number} seems to contain a user or a password: write only the address there. \
+                     `password` is a setting of the whole cluster, at the top of the file"
+                ));
+            }
+        }
+    }
+    Ok(())
+}
+
 fn check_transport(config: &Config) -> Result<(), String> {
     let problem = match config.transport {
         Protocol::ZeroMq if config.certificates.is_some() => {
@@ -218,7 +252,7 @@ fn clean_addresses(config: &mut Config) {
                 _ => text.to_owned(),
             };
             let is_valid = address.rsplit_once(':').is_some_and(|(host, port)| {
-                !host.is_empty() && !host.contains(['/', '@', ' ']) && port.parse::<u16>().is_ok()
+                !host.is_empty() && !host.contains(['/', ' ']) && port.parse::<u16>().is_ok()
             });
             if !is_valid {
                 config.warnings.push(format!(
@@ -489,6 +523,59 @@ mod tests {
     }
 
     #[test]
+    fn password_in_an_address_is_refused_and_not_repeated() {
+        let ini = |text: String| parse(text.as_bytes(), Path::new("/missing/raft.ini"), None);
+        for url in ["redis://:hunter@host:7001", "hunter:a@b/hunter@host:7001"] {
+            for read in [
+                toml(format!("{NODE}redis = \"{url}\"")),
+                toml(format!("{NODE}http = \"{url}\"")),
+                toml(format!("{NODE}listen = \"{url}\"")),
+                toml(format!("[nodes.1]\nraft = \"{url}\"")),
+                toml(format!("transport = \"zeromq\"\n{NODE}fan_out = \"{url}\"")),
+                toml(format!("{NODE}redis = \"host:7001?password=hunter\"")),
+                toml(format!("{NODE}redis = {url}")),
+                toml(format!("[nodes]\n1 = \"{url}\"")),
+                toml(format!("transport = \"{url}\"\n{NODE}")),
+                ini(format!("{INI}Host = {url}")),
+                ini(INI.replace("Port = 2", &format!("Port = {url}"))),
+                ini(INI.replace("= B", &format!("= {url}"))),
+            ] {
+                let error = read.unwrap_err();
+                assert!(!error.contains("hunter"), "{error}");
+            }
+        }
+        let error = toml(format!("{NODE}redis = \"redis://:a@host:7001\"")).unwrap_err();
+        assert!(error.starts_with("`redis` of node 1 "), "{error}");
+        let warnings = ini(format!("{INI}hunter@host:7001")).unwrap().warnings;
+        assert!(!warnings[0].contains("hunter"), "{warnings:?}");
+    }
+
+    #[test]
+    fn password_and_paths_may_contain_an_at_sign() {
+        let config = toml(format!("password = \"a@b=\"\ndata = \"$a@b\"\n{NODE}")).unwrap();
+        assert_eq!(config.password.unwrap(), "a@b=");
+        assert!(config.warnings[0].contains("$a@b is not expanded"));
+    }
+
+    #[test]
+    fn old_ini_file_with_other_unknown_lines_is_read() {
+        for line in [
+            "Room = password",
+            "Author = Ada",
+            "Passive = yes",
+            "Date = today",
+            "DataCenter = west",
+            "Database = 0",
+            "LogDirectory = logs",
+            "; Password = x",
+            "the data of node B\nRoom = 1",
+        ] {
+            let (config, _) = with_data("other.ini", &format!("{INI}{line}\n"), "node-1");
+            assert_eq!(config.nodes.len(), 2, "{line}");
+        }
+    }
+
+    #[test]
     fn ini_file_whose_password_or_directory_would_be_ignored_is_refused_with_and_without_data() {
         let in_cluster = |lines: &str| INI.replace("[Cluster]\n", &format!("[Cluster]\n{lines}\n"));
         let root = std::env::temp_dir().join(format!("raftarium-config-{}-keys", std::process::id()));
@@ -502,7 +589,22 @@ mod tests {
                 in_cluster("password = hunter\nDebug\nNodeCount = 2"),
                 "line 3 is neither",
             ),
-            (in_cluster("Password hunter\nNodeCount = 2"), "line 2 is neither"),
+            (in_cluster("Password hunter\nNodeCount = 2"), "line 2 (Password)"),
+            (
+                in_cluster("requirepass hunter\nNodeCount = 2"),
+                "line 2 (requirepass) looks like a password",
+            ),
+            (
+                in_cluster("DataDirectory d\nNodeCount = 2"),
+                "line 2 (DataDirectory) looks like a data directory",
+            ),
+            (in_cluster("Password =\n  hunter\nNodeCount = 2"), "line 3 looks"),
+            (in_cluster("Passwordhunter\nNodeCount = 2"), "line 2 looks"),
+            (format!("{INI}Pasword = hunter"), "line 9 (Pasword)"),
+            (format!("{INI}Redis Password = hunter"), "line 9 looks"),
+            (format!("{INI}data_dir = d"), "line 9 (data_dir)"),
+            (format!("{INI}Data Directroy = d"), "looks like a data directory"),
+            (format!("{INI}[Security]\nsecret: hunter"), "line 10 (secret)"),
             (in_cluster("Password hunter=1"), "line 2 has"),
             (in_cluster("Password-hunter=1"), "line 2 has an unknown key"),
             (in_cluster("Password =\n  hunter:2"), "line 3 has an unknown key"),

@@ -15,14 +15,74 @@ const CLUSTER_KEYS: [&str; 7] = [
 /// The keys of a node's section. The last one is accepted and ignored.
 pub(super) const NODE_KEYS: [&str; 4] = ["Id", "Host", "Port", "Label"];
 
+/// A setting without which a node would be open or empty.
+struct VitalSetting {
+    key: &'static str,
+    description: &'static str,
+    /// Marks a key of any length, such as `RedisPassword`.
+    stem: &'static str,
+    /// What people and other programs call it.
+    names: &'static [&'static str],
+}
+
+const PASSWORD: VitalSetting = VitalSetting {
+    key: "Password",
+    description: "a password",
+    stem: "passw",
+    names: &[
+        "password",
+        "passwd",
+        "passphrase",
+        "pass",
+        "pwd",
+        "requirepass",
+        "masterauth",
+        "auth",
+        "secret",
+    ],
+};
+const DATA_DIRECTORY: VitalSetting = VitalSetting {
+    key: "DataDirectory",
+    description: "a data directory",
+    stem: "datadir",
+    names: &[
+        "datadirectory",
+        "datadir",
+        "datafolder",
+        "datapath",
+        "data",
+        "directory",
+        "dir",
+    ],
+};
+
+impl VitalSetting {
+    /// Allows a typo in every four letters. A short name has too many neighbours for that, such as `date`.
+    fn is_named(&self, key: &str) -> bool {
+        let typos_max = |name: &str| if name.len() > 4 { name.len() / 4 } else { 0 };
+        let key = letters(key);
+        let mut names = self.names.iter();
+        names.any(|name| strsim::osa_distance(&key, name) <= typos_max(name))
+    }
+
+    fn resembles(&self, key: &Key<'_>) -> bool {
+        self.is_named(key.name) || self.is_named(key.words) || letters(key.words).contains(self.stem)
+    }
+}
+
+fn letters(text: &str) -> String {
+    let letters = text.chars().filter(|character| character.is_alphabetic());
+    letters.flat_map(char::to_lowercase).collect()
+}
+
 struct Key<'a> {
     line: usize,
     /// `None` above the first section.
     section: Option<&'a str>,
     /// The first word of the line. What follows may be a password.
     name: &'a str,
-    /// No other word stands before the `=`.
-    is_one_word: bool,
+    /// All that stands before the `=`, or the whole line if it has none.
+    words: &'a str,
     value: Option<&'a str>,
 }
 
@@ -40,7 +100,7 @@ fn keys(text: &str) -> Vec<Key<'_>> {
                 line,
                 section,
                 name,
-                is_one_word: name == key,
+                words: key,
                 value: content.split_once(['=', ':']).map(|(_, value)| value.trim()),
             });
         }
@@ -61,12 +121,17 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     for key in keys(text) {
         let is_empty_password = is_one_of(key.name, &["Password"]) && key.value == Some("");
         // Python reads an indented line as the value of the key above.
-        let may_be_password = std::mem::replace(&mut follows_empty_password, is_empty_password)
+        let is_password_value = std::mem::replace(&mut follows_empty_password, is_empty_password);
+        let may_be_password = is_password_value
             || !key
                 .name
                 .chars()
                 .all(|character| character.is_alphabetic() || character == '_');
         if key.value.is_none() {
+            if is_password_value {
+                return Err(no_effect(&PASSWORD, key.line, None));
+            }
+            check_ignored(&key, may_be_password)?;
             continue;
         }
         let Key {
@@ -86,7 +151,7 @@ pub(super) fn check(text: &str) -> Result<(), String> {
                 CLUSTER_KEYS.join(", ")
             ));
         }
-        if is_for_cluster && !key.is_one_word {
+        if is_for_cluster && name != key.words {
             return Err(format!(
                 "line {line} has more than one word before its value: write {name} = VALUE"
             ));
@@ -96,6 +161,9 @@ pub(super) fn check(text: &str) -> Result<(), String> {
                 "line {line} has {name}, which works only in the section [Cluster]: move it there"
             ));
         }
+        if !is_for_cluster {
+            check_ignored(&key, may_be_password)?;
+        }
         if section.is_none() {
             return Err(format!(
                 "line {line} has a key above the first section: move it into its section"
@@ -103,4 +171,24 @@ pub(super) fn check(text: &str) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Refuses a line without effect, if its author may have meant a vital setting.
+fn check_ignored(key: &Key<'_>, may_be_password: bool) -> Result<(), String> {
+    let mut settings = [PASSWORD, DATA_DIRECTORY].into_iter();
+    let Some(setting) = settings.find(|setting| setting.resembles(key)) else {
+        return Ok(());
+    };
+    // A longer word may be the key and the password without a space.
+    let name = (!may_be_password && setting.is_named(key.name)).then_some(key.name);
+    Err(no_effect(&setting, key.line, name))
+}
+
+fn no_effect(setting: &VitalSetting, line: usize, name: Option<&str>) -> String {
+    let name = name.map(|name| format!(" ({name})")).unwrap_or_default();
+    format!(
+        "line {line}{name} looks like {}, but has no effect: write {} = VALUE in the section [Cluster], or delete \
+         the line",
+        setting.description, setting.key
+    )
 }
