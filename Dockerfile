@@ -1,7 +1,7 @@
 # The binary `raftarium`, with the page inside. docs/nodes/kubernetes.yaml runs three nodes from this image.
 #
 #     docker build --tag raftarium .
-#     docker run --rm --network host raftarium cluster up
+#     docker run --rm --stop-timeout 30 --network host raftarium cluster up
 
 FROM rust:1.95-bookworm AS build
 WORKDIR /src

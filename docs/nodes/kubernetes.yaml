@@ -1,6 +1,7 @@
 # Three nodes on three machines. Change the password in the Secret, and put an image built from the Dockerfile
-# into the StatefulSet. Clients connect to the Service `raftarium-clients`. docs/nodes.md has the steps for a
-# restart and for a lost volume. Tests check this file, but it has not run under Kubernetes.
+# into the StatefulSet. Clients connect to the Service `raftarium-clients`, and their pods need the label
+# `raftarium-client: "true"`. docs/nodes.md has the steps for a restart and for a lost volume. Tests check this
+# file, but it has not run under Kubernetes.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -59,8 +60,8 @@ spec:
     - name: http
       port: 8001
 ---
-# The password does not guard the port between the nodes. If your network plugin ignores this policy, give
-# the nodes certificates, and delete RAFTARIUM_TRUSTED_NETWORK below.
+# No port is encrypted, so only nodes and clients may connect. If your network plugin ignores this policy, or
+# others can read the traffic, follow "Encryption" in docs/nodes.md, and delete RAFTARIUM_TRUSTED_NETWORK below.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -77,7 +78,14 @@ spec:
               app: raftarium
       ports:
         - port: 9001
-    - ports:
+        - port: 6379
+        - port: 8001
+    # Prometheus needs this label, too. For pods of other namespaces, add a `namespaceSelector` beside `podSelector`.
+    - from:
+        - podSelector:
+            matchLabels:
+              raftarium-client: "true"
+      ports:
         - port: 6379
         - port: 8001
 ---
@@ -111,6 +119,7 @@ spec:
       labels:
         app: raftarium
     spec:
+      # The node hands over its leadership, and waits up to 25 seconds for a client's pipeline.
       terminationGracePeriodSeconds: 30
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -136,7 +145,7 @@ spec:
           # The list has the node number of each pod, beginning with raftarium-0.
           command: ["sh", "-c", "set -- 1 2 3; shift ${HOSTNAME##*-}; exec raftarium node --cluster /etc/raftarium/cluster.toml --node $1"]
           env:
-            # The NetworkPolicy lets only the nodes reach each other's port.
+            # The NetworkPolicy keeps everyone else away from the ports.
             - name: RAFTARIUM_TRUSTED_NETWORK
               value: "1"
           ports:

@@ -71,20 +71,38 @@ fn kubernetes_example_has_a_service_for_clients_and_protects_its_nodes() {
     );
     assert_eq!(anti_affinity["labelSelector"]["matchLabels"], *labels);
 
-    // The password does not guard the port between the nodes.
+    // No port is encrypted, so each rule must say whom it admits.
     let variable = &pod["containers"][0]["env"][0];
     assert_eq!(variable["name"].as_str(), Some("RAFTARIUM_TRUSTED_NETWORK"));
     assert_eq!(variable["value"].as_str(), Some("1"));
     let policy = &of_kind("NetworkPolicy")["spec"];
     assert_eq!(policy["podSelector"]["matchLabels"], *labels);
     for rule in policy["ingress"].as_vec().unwrap() {
-        let is_from_nodes = rule["from"][0]["podSelector"]["matchLabels"] == *labels;
-        assert_eq!(ports(&rule["ports"]).contains(&9001), is_from_nodes);
+        let [source] = &rule["from"].as_vec().expect("a rule admits everyone")[..] else {
+            panic!("{rule:?}");
+        };
+        let admitted = &source["podSelector"]["matchLabels"];
+        assert!(admitted.as_hash().is_some_and(|labels| !labels.is_empty()));
+        assert_eq!(ports(&rule["ports"]).contains(&9001), admitted == labels);
     }
 
     let image = std::fs::read_to_string(docs().join("../../Dockerfile")).unwrap();
     let id = |key: &str| pod["securityContext"][key].as_i64().unwrap();
     assert!(image.contains(&format!("\nUSER {}:{}\n", id("runAsUser"), id("fsGroup"))));
+}
+
+/// A stop waits up to 25 seconds for a pipeline.
+#[test]
+fn each_service_file_gives_a_node_thirty_seconds_to_stop() {
+    let pod = &of_kind("StatefulSet")["spec"]["template"]["spec"];
+    assert_eq!(pod["terminationGracePeriodSeconds"].as_i64(), Some(30));
+    for (file, setting) in [
+        ("raftarium@.service", "\nTimeoutStopSec=30\n"),
+        ("../../Dockerfile", " --stop-timeout 30 "),
+    ] {
+        let text = std::fs::read_to_string(docs().join(file)).unwrap();
+        assert!(text.contains(setting), "{file} lacks {setting}");
+    }
 }
 
 #[test]
