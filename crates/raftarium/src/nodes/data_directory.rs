@@ -1,11 +1,14 @@
 //! A node's data directory, as the commands see it from outside.
 
 use crate::error::Error;
+use raft_node::storage::Segments;
 use std::fs::{self, DirEntry, File, TryLockError};
 use std::io::ErrorKind;
 use std::path::Path;
 
 const LOCK_FILE: &str = "lock";
+/// A log without entries reserves 1 MiB. A larger directory is not read, because that would delay each start.
+const EMPTY_LOG_BYTES_MAX: u64 = 2 << 20;
 
 /// Returns the content of a directory, except for what a new volume has.
 fn files(directory: &Path) -> impl Iterator<Item = DirEntry> {
@@ -32,6 +35,13 @@ pub(crate) fn has_no_data(directory: &Path) -> bool {
         }
         Err(error) => error.kind() == ErrorKind::NotFound,
     }
+}
+
+/// Returns whether a directory certainly has neither an entry nor a snapshot. A damaged one may have lost them.
+pub(crate) fn has_no_entries(directory: &Path) -> bool {
+    let lengths = files(directory).filter_map(|file| Some(fs::metadata(file.path()).ok()?.len()));
+    has_no_data(directory)
+        || lengths.sum::<u64>() <= EMPTY_LOG_BYTES_MAX && Segments::has_empty_log(directory)
 }
 
 /// Deletes the lock file, which the caller holds, unless the directory has other files.
@@ -93,5 +103,63 @@ pub(crate) fn lock(directory: &Path) -> Result<Option<File>, Error> {
             directory.display()
         ))),
         _ => Ok(lock),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raft_node::kv::{self, KeyValue};
+    use raft_node::transport::Local;
+    use raft_node::{Node, NodeId, Options, Storage};
+    use std::time::Duration;
+
+    const ID: NodeId = NodeId(1);
+    const LOG: &str = "log-00000000000000000001";
+
+    fn open(directory: &Path) -> Segments {
+        Segments::open(directory, ID, Options::new(ID, [ID]).config.cluster).unwrap()
+    }
+
+    fn write_entries(directory: &Path) {
+        let transport = Local::new().join(ID);
+        let node = Node::start(
+            &Options::new(ID, [ID]),
+            open(directory),
+            transport,
+            KeyValue::default(),
+        )
+        .unwrap();
+        node.wait_for_leader(Duration::from_secs(30)).unwrap();
+        node.submit(b"").wait().unwrap();
+        node.kill();
+    }
+
+    fn edit_log(directory: &Path, edit: fn(&mut Vec<u8>)) {
+        let mut bytes = fs::read(directory.join(LOG)).unwrap();
+        edit(&mut bytes);
+        fs::write(directory.join(LOG), bytes).unwrap();
+    }
+
+    #[test]
+    fn directory_of_a_node_that_has_only_started_has_no_entries_unless_it_is_damaged() {
+        let has_none_after = |change: fn(&Path)| {
+            let directory = std::env::temp_dir().join(format!("raftarium-entries-{}", std::process::id()));
+            open(&directory).recover().unwrap();
+            change(&directory);
+            assert!(!has_no_data(&directory));
+            let has_none = has_no_entries(&directory);
+            fs::remove_dir_all(directory).unwrap();
+            has_none
+        };
+        assert!(has_none_after(|_| {}));
+        assert!(!has_none_after(write_entries));
+        assert!(!has_none_after(|path| {
+            kv::restore(&Options::new(ID, [ID]), &open(path), KeyValue::default()).unwrap();
+        }));
+        assert!(!has_none_after(|path| fs::remove_file(path.join(LOG)).unwrap()));
+        assert!(!has_none_after(|path| edit_log(path, Vec::clear)));
+        assert!(!has_none_after(|path| edit_log(path, |log| log.fill(0))));
+        assert!(!has_none_after(|path| edit_log(path, |log| log[500] = 1)));
     }
 }

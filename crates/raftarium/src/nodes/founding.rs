@@ -2,14 +2,14 @@
 
 use crate::error::Error;
 use crate::nodes::config::{Config, NodeConfig, host_of, is_loopback};
-use crate::nodes::data_directory::has_no_data;
+use crate::nodes::data_directory::{has_no_data, has_no_entries};
 use raft_node::NodeId;
 
 /// Returns the nodes that may have the cluster's data. For a node on this machine, its directory shows that.
 pub(super) fn nodes_to_meet(config: &Config) -> Vec<NodeId> {
     let mut nodes = config.nodes_by_number();
     nodes.retain(|(node, addresses)| {
-        !is_loopback(host_of(&addresses.raft)) || !has_no_data(&config.data_directory_of(*node))
+        !is_loopback(host_of(&addresses.raft)) || !has_no_entries(&config.data_directory_of(*node))
     });
     nodes.into_iter().map(|(node, _)| NodeId(node)).collect()
 }

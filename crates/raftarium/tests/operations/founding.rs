@@ -39,6 +39,16 @@ fn majority_of_local_nodes_founds_a_new_cluster() {
 }
 
 #[test]
+fn local_node_that_has_run_without_getting_an_entry_is_not_waited_for() {
+    let mut cluster = Cluster::configured("founding-started-once", 5, "");
+    cluster.start_node(5);
+    cluster.wait_for_log(&[5], "starts for the first time");
+    cluster.kill(5);
+    (1..=3).for_each(|node| cluster.start_node(node));
+    cluster.wait_until_ready();
+}
+
+#[test]
 fn wiped_nodes_wait_for_the_last_disk_and_halt_when_it_returns() {
     let mut cluster = grown_cluster("founding-wiped");
     cluster.kill(4);

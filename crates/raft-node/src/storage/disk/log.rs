@@ -442,7 +442,7 @@ pub(super) fn missing(directory: &dyn Directory, name: &str) -> StorageError {
     }
 }
 
-fn segment_name(first_record: u64) -> String {
+pub(super) fn segment_name(first_record: u64) -> String {
     format!("{PREFIX}{first_record:020}")
 }
 

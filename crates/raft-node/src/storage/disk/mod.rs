@@ -4,6 +4,7 @@ mod chunk;
 mod content;
 #[cfg(test)]
 mod crash_tests;
+mod empty;
 #[cfg(test)]
 mod fault_tests;
 mod files;
