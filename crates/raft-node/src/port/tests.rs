@@ -24,7 +24,8 @@ fn assert_needs_trust<T>(plain: Result<T, TransportError>, trusted: Result<T, Tr
         error.contains("`listen_encrypted`") && error.contains("`listen_on_trusted_network`"),
         "{error}"
     );
-    assert!(matches!(trusted, Err(TransportError::Listen { .. })));
+    let error = trusted.err().unwrap();
+    assert!(matches!(error, TransportError::Listen { .. }), "{error}");
 }
 
 #[test]
