@@ -11,6 +11,14 @@ use raft::{Entries, Index, NodeId, Payload, Term};
 /// identity, apply it and keep it in their snapshots.
 const CLUSTER_IDENTITY_NODE: NodeId = NodeId(0);
 
+/// The quota that a node's server wants for the store, in bytes. One that is set sorts before all defaults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Quota {
+    Set(u64),
+    /// What the node's memory allows.
+    Default(u64),
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Announcement {
     pub(crate) node: NodeId,
@@ -19,6 +27,8 @@ pub(crate) struct Announcement {
     pub(crate) cluster: Option<u64>,
     /// Only with the identity.
     pub(crate) timeline: Option<Timeline>,
+    /// Only for a member with a server, and not in old logs.
+    pub(crate) quota: Option<Quota>,
 }
 
 impl Announcement {
@@ -29,6 +39,7 @@ impl Announcement {
             member: Member::at(address),
             cluster: None,
             timeline: None,
+            quota: None,
         }
     }
 
@@ -43,6 +54,7 @@ impl Announcement {
             member,
             cluster: None,
             timeline: None,
+            quota: None,
         }
     }
 
@@ -86,6 +98,13 @@ impl Announcement {
         {
             numbers.resize(1, 0);
             numbers.extend([term.0, max_ms.cast_unsigned(), date_ms.cast_unsigned()]);
+        } else if let Some(quota) = self.quota {
+            // Earlier versions would take a fourth number for a timeline.
+            numbers.resize(1, 0);
+            numbers.extend(match quota {
+                Quota::Default(bytes) => [bytes, 0],
+                Quota::Set(bytes) => [bytes, 1],
+            });
         }
         bytes.extend(numbers.into_iter().flat_map(u64::to_le_bytes));
         bytes
@@ -116,11 +135,17 @@ impl Announcement {
                 date_ms: i64::from_le_bytes(*date_ms),
             }),
         });
+        let quota = match *numbers {
+            [_, bytes, is_set] if is_set == [0; 8] => Some(Quota::Default(u64::from_le_bytes(bytes))),
+            [_, bytes, _] => Some(Quota::Set(u64::from_le_bytes(bytes))),
+            _ => None,
+        };
         Some(Self {
             node: NodeId(u32::from_le_bytes(*node)),
             member,
             cluster: numbers.first().copied().map(u64::from_le_bytes),
             timeline,
+            quota,
         })
     }
 }
@@ -144,6 +169,7 @@ mod tests {
             member,
             cluster: None,
             timeline: None,
+            quota: None,
         };
         let new = Announcement {
             cluster: Some(7),
@@ -162,6 +188,15 @@ mod tests {
             "earlier versions cannot read it"
         );
         assert_eq!(Announcement::decode(&new.encode()), Some(new));
+        for quota in [Quota::Default(5), Quota::Set(5)] {
+            let new = Announcement {
+                cluster: Some(7),
+                quota: Some(quota),
+                ..old.clone()
+            };
+            assert!(new.encode().starts_with(&bytes));
+            assert_eq!(Announcement::decode(&new.encode()), Some(new));
+        }
         assert_eq!(Announcement::decode(&bytes), Some(old));
         assert_eq!(Announcement::decode(&bytes[..bytes.len() - 1]), None);
     }

@@ -1,6 +1,6 @@
 //! The members of a cluster, each with its address, the id of its disk, and other details.
 
-use crate::announcement::Announcement;
+use crate::announcement::{Announcement, Quota};
 use crate::host::{Host, System};
 #[cfg(feature = "server")]
 use crate::leader_changes::{LeaderChanges, LeaderView};
@@ -103,6 +103,10 @@ struct MembersState {
     identity: Identity,
     /// The [`Announcement::cluster`] of each node's latest announcement.
     announced: BTreeMap<NodeId, u64>,
+    /// The [`Announcement::quota`] of each node's latest announcement.
+    quotas: BTreeMap<NodeId, Option<Quota>>,
+    /// The quota that this node wants, once its server has started.
+    own_quota: Option<Quota>,
     /// How long it takes to connect to each node.
     connect_stats: BTreeMap<NodeId, ConnectStats>,
 }
@@ -221,7 +225,25 @@ impl Members {
             member,
             cluster: known.announced.get(&node).copied(),
             timeline: None,
+            quota: known.quotas.get(&node).copied().flatten(),
         }
+    }
+
+    pub(crate) fn own_quota(&self) -> Option<Quota> {
+        self.known().own_quota
+    }
+
+    #[cfg(feature = "server")]
+    pub(crate) fn set_own_quota(&self, quota: Quota) {
+        self.known_mut().own_quota = Some(quota);
+    }
+
+    /// Returns the quotas that the current members have announced.
+    #[cfg(feature = "server")]
+    pub(crate) fn quotas(&self) -> Vec<(Quota, NodeId)> {
+        let known = self.known();
+        let quota = |node: &NodeId| Some(((*known.quotas.get(node)?)?, *node));
+        known.configuration.iter().filter_map(quota).collect()
     }
 
     /// Returns what the log says about a node, unlike [`Members::get`], which also knows the settings.
@@ -256,6 +278,7 @@ impl Members {
             node,
             member,
             cluster,
+            quota,
             ..
         }: Announcement,
     ) {
@@ -264,6 +287,7 @@ impl Members {
         }
         let mut known = self.known_mut();
         known.in_log.insert(node);
+        known.quotas.insert(node, quota);
         if let Some(cluster) = cluster {
             // The node had applied the identity, so it is committed.
             known.identity = known.identity.or(Identity { cluster, backup: 0 });

@@ -123,6 +123,7 @@ fn node_that_is_restored_alone_does_not_advise_wiping_the_others() {
         },
         cluster: Some(5),
         timeline: None,
+        quota: None,
     });
     healthy.is_open(NodeId(2));
     let (mut restored, ..) = node(

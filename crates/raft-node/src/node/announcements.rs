@@ -1,5 +1,5 @@
 //! Announcements of a node to its cluster: its address, the id of its disk, the last command that it has
-//! applied, and the latest command version that it understands.
+//! applied, the latest command version that it understands, and the quota that it wants.
 
 use crate::announcement::Announcement;
 use crate::entry::Body;
@@ -94,6 +94,8 @@ impl<M: StateMachine> Announcer<M> {
             member: self.member.clone(),
             cluster: Some(members.identity().cluster),
             timeline: None,
+            // The server starts a moment after its node.
+            quota: members.own_quota().or(known.quota),
         };
         let answer = if known != own {
             leader.map(|_| node.request(Body::Announce(&own.encode()), None))

@@ -2,6 +2,7 @@
 //! `scripts` for `EVAL`.
 
 mod clients;
+mod cluster_quota;
 mod connection_commands;
 mod default_quota;
 mod dropped_writes;
@@ -23,6 +24,7 @@ pub use connection_commands::{CONNECTION_COMMANDS, ConnectionCommand};
 pub use feed::Feed;
 pub use tls::Certificate;
 
+use crate::announcement::Quota;
 use crate::kv::KeyValue;
 use crate::port::{Guard, Port, without_password};
 use crate::server::clients::Clients;
@@ -85,7 +87,10 @@ pub struct Settings {
     /// It needs [`Options::version`](crate::Options::version) set to [`kv::VERSION`](crate::kv::VERSION).
     ///
     /// Default: a quarter of the least of the machine's RAM, the cgroup's limit and the process's, and at most 8 GiB.
+    /// If no member changes it, the cluster takes the least of their defaults.
     pub quota_bytes: u64,
+    /// `quota_bytes` counts as a default while it has this value.
+    pub(crate) default_quota_bytes: Option<u64>,
     /// The memory for the commands and replies of all Redis clients together. Above it, the client that holds
     /// the most is disconnected.
     pub redis_memory_bytes: usize,
@@ -95,6 +100,7 @@ pub struct Settings {
 
 impl Default for Settings {
     fn default() -> Self {
+        let quota_bytes = default_quota::default_quota_bytes(1);
         Self {
             redis: None,
             redis_addresses: Vec::new(),
@@ -107,7 +113,8 @@ impl Default for Settings {
             trusted_network: false,
             certificate_end: None,
             compare_every: Duration::from_secs(10),
-            quota_bytes: default_quota::default_quota_bytes(),
+            quota_bytes,
+            default_quota_bytes: Some(quota_bytes),
             redis_memory_bytes: 128 << 20,
             faults: false,
         }
@@ -132,6 +139,28 @@ impl Settings {
             (Some(_), _) => Guard::Encryption,
             (None, true) => Guard::TrustedNetwork,
             (None, false) => Guard::None,
+        }
+    }
+
+    /// Sets [`Settings::quota_bytes`], so that it wins over the defaults of other members even if it equals this node's.
+    pub const fn set_quota(&mut self, bytes: u64) {
+        self.quota_bytes = bytes;
+        self.default_quota_bytes = None;
+    }
+
+    /// Lowers the default quota, so that this many nodes on one machine take at most three quarters of its memory.
+    pub fn share_machine(&mut self, nodes: usize) {
+        if let Quota::Default(_) = self.quota() {
+            self.quota_bytes = default_quota::default_quota_bytes(nodes as u64);
+            self.default_quota_bytes = Some(self.quota_bytes);
+        }
+    }
+
+    fn quota(&self) -> Quota {
+        if self.default_quota_bytes == Some(self.quota_bytes) {
+            Quota::Default(self.quota_bytes)
+        } else {
+            Quota::Set(self.quota_bytes)
         }
     }
 
@@ -200,10 +229,11 @@ impl Server {
         let addresses = (address(redis.as_ref()), address(http.as_ref()));
         let own = addresses.0.map(|address| (node.id(), address.to_string()));
         settings.redis_addresses.extend(own);
+        node.members().set_own_quota(settings.quota());
         runtime.spawn(quota_log::run(
             node.clone(),
             feed.gauges.clone(),
-            settings.quota_bytes,
+            settings.quota(),
         ));
         let shutdown_began = node.shutdown_began();
         let requests = Requests::new(node, settings.limit, feed.gauges.clone());

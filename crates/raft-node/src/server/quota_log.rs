@@ -1,7 +1,9 @@
 //! Logs when the store begins to refuse writes at its quota, and when it accepts them again.
 
-use crate::Node;
+use crate::announcement::Quota;
 use crate::kv::{Gauges, KeyValue, quota_advice};
+use crate::server::cluster_quota;
+use crate::{Node, NodeId};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -42,7 +44,25 @@ impl Refusals {
     }
 }
 
-pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>, own_quota: u64) {
+/// Says what is wrong if the store is too large for the quota that a member wants.
+fn size_problem((wanted, member): (Quota, NodeId), current_bytes: u64, stored_bytes: u64) -> Option<String> {
+    let (Quota::Set(wanted_bytes) | Quota::Default(wanted_bytes)) = wanted;
+    let quota = cluster_quota::next_bytes(wanted, current_bytes, stored_bytes);
+    let mib = quota >> 20;
+    if stored_bytes > quota {
+        return Some(format!(
+            "a quota of {mib} MiB, above which only reads and deletes work"
+        ));
+    }
+    (quota == current_bytes && quota > wanted_bytes).then(|| {
+        format!(
+            "keeps a quota of {mib} MiB for it, although node {member} has memory for a quota of only {} MiB",
+            wanted_bytes >> 20
+        )
+    })
+}
+
+pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>, own_quota: Quota) {
     let Ok(status) = node.status().await else { return };
     let mut refusals = Refusals {
         // A node that starts applies its log again, with the refusals of the past.
@@ -53,12 +73,13 @@ pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>, own_quota: u6
     loop {
         tokio::time::sleep(CHECK_EVERY).await;
         let (bytes, quota) = (gauges.bytes.load(Relaxed), gauges.quota_bytes.load(Relaxed));
-        if bytes > own_quota && !std::mem::replace(&mut has_warned_of_size, true) {
+        let decisive = cluster_quota::decisive(&node, own_quota);
+        if !has_warned_of_size && let Some(problem) = size_problem(decisive, quota, bytes) {
+            has_warned_of_size = true;
             log::warn!(
-                "has a store of {} MiB, and a quota of {} MiB, above which only reads and deletes work: delete keys, or \
-                 set `quota_mib` (in a program, `Settings::quota_bytes`) on all nodes, to at most half of their memory",
-                bytes.div_ceil(1 << 20),
-                own_quota >> 20
+                "has a store of {} MiB, and {problem}: delete keys, or set `quota_mib` (in a program, \
+                 `Settings::quota_bytes`) on all nodes, to at most half of their memory",
+                bytes.div_ceil(1 << 20)
             );
         }
         match refusals.check(

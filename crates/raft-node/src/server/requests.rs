@@ -3,11 +3,11 @@
 use crate::clock::SETTLE_TIMEOUT;
 use crate::kv::{Gauges, KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::mutex::lock;
-use crate::server::Settings;
 use crate::server::dropped_writes::DroppedWrites;
 use crate::server::freezes::Freezes;
 use crate::server::presence::{Input, Presence};
 use crate::server::turns::Turns;
+use crate::server::{Settings, cluster_quota};
 use crate::{Node, RequestError};
 use raft::Status;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -492,10 +492,11 @@ impl Requests {
         }
     }
 
-    /// Every node votes on the data. The leader also deletes expired keys and ids, writes its quota to the log, and
+    /// Every node votes on the data. The leader also deletes expired keys and ids, writes the quota to the log, and
     /// starts the comparisons.
     async fn maintain_store(&self, settings: &Settings) {
         let mut compared = Instant::now();
+        let mut led_term = None;
         let (mut pause, mut votes, mut is_observing) = (EXPIRY_CHECK_INTERVAL, None, false);
         loop {
             is_observing = is_observing || self.observe_turns().await;
@@ -516,12 +517,22 @@ impl Requests {
                 continue;
             }
             let id = status.id.0;
-            let read = self
-                .node
-                .read(move |store| (store.next_deletion(), store.checkpoint(id), store.quota()));
-            let Ok((due, checkpoint, quota)) = read.await else {
+            let (wanted, _) = cluster_quota::decisive(&self.node, settings.quota());
+            // Nodes that announce their quota came with command version 4.
+            let next_bytes = if led_term != Some(status.term) && self.node.cluster_version() < 4 {
+                cluster_quota::first_bytes_in_upgrade
+            } else {
+                cluster_quota::next_bytes
+            };
+            let read = self.node.read(move |store| {
+                let quota = next_bytes(wanted, store.quota(), store.bytes());
+                let new_quota = (quota != store.quota()).then_some(quota);
+                (store.next_deletion(), store.checkpoint(id), new_quota)
+            });
+            let Ok((due, checkpoint, new_quota)) = read.await else {
                 continue;
             };
+            led_term = Some(status.term);
             let now_ms = self.node.clock().now_ms();
             if due.is_some_and(|due| due <= now_ms) && self.node.submit(&Request::Tick.encode()).await.is_ok()
             {
@@ -530,8 +541,8 @@ impl Requests {
                     pause = BACKOFF;
                 }
             }
-            if quota != settings.quota_bytes && self.node.cluster_version() >= 2 {
-                let bytes = settings.quota_bytes.to_string();
+            if let Some(quota) = new_quota.filter(|_| self.node.cluster_version() >= 2) {
+                let bytes = quota.to_string();
                 let _ = self
                     .node
                     .submit(&Request::Run(vec![SET_QUOTA, bytes.as_bytes()]).encode())

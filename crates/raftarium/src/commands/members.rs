@@ -7,7 +7,8 @@ use crate::arguments::cluster::ClusterFile;
 use crate::arguments::values::number;
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::client::{Client, check, has_same_leader, refusal};
+use crate::nodes::client::{Client, check, has_same_leader, json, refusal};
+use crate::nodes::config::Config;
 use crate::output::quote;
 use crate::output::terminal::{self, BOLD, note, say};
 use crate::{CommonOptions, Outcome, interruptible};
@@ -126,8 +127,12 @@ fn list_or_change(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
                 // left.
                 Some(_) => {}
                 None => {
-                    check_address_is_free(&client.states()?, *node, &address)?;
+                    let states = client.states()?;
+                    check_address_is_free(&states, *node, &address)?;
                     check_is_running(*node, &address, &args.cluster.path)?;
+                    if let Some(own) = new_state(&config, *node) {
+                        check_has_memory(*node, &own["store"], &Client::latest(&states)["store"])?;
+                    }
                     client.post(None, "/v1/members", &object!({ "add": node, "address": address }))?;
                 }
             }
@@ -183,6 +188,42 @@ fn check_is_running(node: u32, address: &str, config: &Path) -> Result<(), Error
             )));
         }
         std::thread::sleep(Duration::from_millis(100));
+    }
+    Ok(())
+}
+
+/// Asks a node that is no member yet. `None` if it has no address for HTTP, or cannot be reached from this machine.
+fn new_state(config: &Config, node: u32) -> Option<Value> {
+    let address = config.node(node).ok()?.http.as_ref()?;
+    let client = Client::with_timeout(config, NODE_START_TIMEOUT);
+    let started = Instant::now();
+    loop {
+        match client.get_from(address, "/v1/cluster") {
+            Ok(response) => return json(response).ok().filter(|state| state["node"] == node),
+            // A node opens this port after the one for its peers.
+            Err(_) if started.elapsed() < NODE_START_TIMEOUT => {
+                std::thread::sleep(Duration::from_millis(100))
+            }
+            Err(_) => return None,
+        }
+    }
+}
+
+/// Checks that the store fits a new member's default quota. A node that is about as large as the members passes anyway,
+/// so that one of them can be replaced while the store is full.
+fn check_has_memory(node: u32, own: &Value, cluster: &Value) -> Result<(), Error> {
+    if let Some(room) = own["default_quota_bytes"].as_u64()
+        && let Some(stored) = cluster["bytes"].as_u64()
+        && let Some(quota) = cluster["quota_bytes"].as_u64()
+        && room < stored
+        && room.saturating_add(room / 8) < quota
+    {
+        return Err(Error::Node(format!(
+            "node {node} has memory for a store of {} MiB, and the cluster's has {} MiB: give the node more memory, or \
+             delete keys. To add it anyway, set `quota_mib` on all nodes, to at most half of their memory",
+            room >> 20,
+            stored.div_ceil(1 << 20)
+        )));
     }
     Ok(())
 }
@@ -364,7 +405,7 @@ fn no_leader_reason(cluster: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{check_address_is_free, check_is_running};
+    use super::{check_address_is_free, check_has_memory, check_is_running};
     use serde_json::json;
     use std::path::Path;
     use std::thread;
@@ -382,6 +423,14 @@ mod tests {
         let states = [(1, first), (2, json!({ "node": 4 }))].into();
         let is_free = |port| check_address_is_free(&states, 4, &format!("127.0.0.1:{port}")).is_ok();
         assert_eq!([1, 2, 3, 4].map(is_free), [false, true, false, true]);
+    }
+
+    #[test]
+    fn member_of_a_full_cluster_can_be_replaced_by_a_node_of_about_its_size() {
+        let full = json!({ "bytes": 1_100, "quota_bytes": 1_000 });
+        let is_added = |bytes| check_has_memory(4, &json!({ "default_quota_bytes": bytes }), &full).is_ok();
+        // A node with `quota_mib` has no default.
+        assert_eq!([Some(990), Some(800), None].map(is_added), [true, false, true]);
     }
 
     #[test]

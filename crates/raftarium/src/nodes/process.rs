@@ -65,7 +65,10 @@ pub(crate) fn run(
     settings.trusted_network = permissions.trusted_network;
     settings.certificate_end = certificate_files::end(config, node);
     if let Some(mib) = config.quota_mib {
-        settings.quota_bytes = u64::from(mib.get()) << 20;
+        settings.set_quota(u64::from(mib.get()) << 20);
+    } else if is_loopback(host_of(&addresses.raft)) {
+        let nodes = config.nodes.values();
+        settings.share_machine(nodes.filter(|node| is_loopback(host_of(&node.raft))).count());
     }
     // Check the ports for clients first, so that the data directory does not change if another program uses one
     // of them.

@@ -1,5 +1,6 @@
 //! HTTP API for the state of a node: its status and its health checks.
 
+use crate::announcement::Quota;
 use crate::server::http::monitor::MonitorState;
 use crate::server::http::{ApiState, Failure};
 use crate::server::requests::READINESS_TIMEOUT;
@@ -11,6 +12,7 @@ use raft::{NodeId, Role, Status};
 use serde::Serialize;
 use serde_json::json;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 #[derive(Serialize)]
 struct MemberInfo {
@@ -44,6 +46,16 @@ pub(super) async fn cluster<M: StateMachine>(
         }
     };
     let members: Vec<_> = status.configuration.members().into_iter().map(member).collect();
+    let store = monitor.feed.as_ref().map(|feed| {
+        json!({
+            "bytes": feed.gauges.bytes.load(Relaxed),
+            "quota_bytes": feed.gauges.quota_bytes.load(Relaxed),
+            "default_quota_bytes": match monitor.settings.quota() {
+                Quota::Default(bytes) => Some(bytes),
+                Quota::Set(_) => None,
+            },
+        })
+    });
     Ok(Json(json!({
         "node": status.id.0,
         "role": role(&status),
@@ -56,6 +68,7 @@ pub(super) async fn cluster<M: StateMachine>(
         "paused": status.paused,
         "differs": difference.map(|found| json!({ "node": found.node, "entry": found.index })),
         "members": members,
+        "store": store,
     }))
     .into_response())
 }
