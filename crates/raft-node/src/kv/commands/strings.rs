@@ -61,6 +61,7 @@ pub(super) fn add_float(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Comma
 }
 
 /// Redis hides rounding errors in a `long double`, which differs between CPUs. Decimals have none to hide.
+#[allow(clippy::arithmetic_side_effects, reason = "a `BigDecimal` cannot overflow")]
 fn exact_sum(before: Float<'_>, step: Float<'_>) -> Option<String> {
     let sum = before.decimal()? + step.decimal()?;
     let rounded = sum.with_scale_round(DECIMALS_MAX.into(), RoundingMode::HalfEven);
