@@ -11,6 +11,14 @@ const TOO_LONG: &str = "the duration is too long";
 
 /// Parses a duration: `500ms`, `90s`, `1h 30m`, `2d`.
 pub(crate) fn duration(text: &str) -> Result<Micros, String> {
+    // The parser takes a comma for a decimal point, so it would read 1,000ms as one millisecond.
+    let mut after_commas = text.split(',').skip(1);
+    if after_commas.any(|rest| rest.starts_with(|first: char| first.is_ascii_digit())) {
+        return Err(
+            "a comma can mean thousands or a fraction: write the number without a comma, as in 1000ms or 1.5s"
+                .to_owned(),
+        );
+    }
     let span = SpanParser::new()
         .parse_span(text.trim())
         .map_err(|error| match error.is_range() {
@@ -95,6 +103,7 @@ mod tests {
         assert_eq!(duration("1h30m"), duration("90 min"));
         assert_eq!(duration(" 1.5s "), Ok(Micros(1_500_000)));
         assert_eq!(duration("2d"), duration("48h"));
+        assert_eq!(duration("1h, 30m"), duration("90 min"));
         assert!(duration("90").unwrap_err().contains("unit"));
     }
 
@@ -111,6 +120,11 @@ mod tests {
             ("2mo", "as days"),
             ("30m 1h", "the largest first"),
             ("90", "unit"),
+            ("1,000ms", "without a comma"),
+            ("12,346 ms", "without a comma"),
+            ("1,000,000us", "without a comma"),
+            ("1m, 1,5s", "without a comma"),
+            ("0:00:01,000", "without a comma"),
         ] {
             assert!(duration(text).unwrap_err().contains(cause), "{text}");
         }
