@@ -25,6 +25,10 @@ spec:
     spec:
       restartPolicy: Never
       terminationGracePeriodSeconds: 60
+      # The group in the Dockerfile. A new volume belongs to root, so a shard needs `fsGroup` to write to it.
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: simulate
           image: raftarium:0.1.0

@@ -59,6 +59,17 @@ fn kubernetes_job_runs_one_shard_per_completion() {
 }
 
 #[test]
+fn kubernetes_job_gives_its_volume_to_the_group_of_the_image() {
+    let text = std::fs::read_to_string(docs().join("job.yaml")).expect("the job");
+    let job = &YamlLoader::load_from_str(&text).expect("YAML")[0];
+    let group = job["spec"]["template"]["spec"]["securityContext"]["fsGroup"].as_i64();
+    let group = group.expect("a new volume belongs to root");
+    let dockerfile = std::fs::read_to_string(docs().join("../../Dockerfile")).expect("the Dockerfile");
+    let user = dockerfile.lines().find(|line| line.starts_with("USER "));
+    assert!(user.expect("a user").ends_with(&format!(":{group}")));
+}
+
+#[test]
 fn slurm_array_task_runs_its_shard() {
     let directory = new_directory("slurm");
     // The first argument is for srun.
