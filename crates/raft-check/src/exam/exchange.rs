@@ -207,6 +207,10 @@ impl Attempt<'_> {
         let (term, known_term) = (self.peers[peer].term, self.sent_term.max(self.own_term));
         let has_old_term =
             |(_, reply): &(usize, Reply)| reply.term < Some(term) && reply.is_success != Some(true);
+        let mut earlier = self.wire.transcript.events.iter().filter_map(Event::request);
+        let is_new_leader = send.kind.is_from_leader()
+            && term >= known_term
+            && !earlier.any(|request| request.kind.is_from_leader() && request.term == term);
         let mut reply = self.call(peer, send)?;
         let may_be_unread =
             self.spelling.unread_in_new_term.contains(&send.kind) || reply.as_ref().is_some_and(has_old_term);
@@ -228,11 +232,15 @@ impl Attempt<'_> {
             self.set_peer(peer, last_script_term, None);
             reply = self.call(peer, send)?;
         }
-        let is_refused = reply
-            .as_ref()
-            .is_some_and(|(_, reply)| reply.is_success == Some(false));
-        if is_refused && send.expected == ExpectedReply::Yes && self.replaces_entry(&self.request(peer, send))
-        {
+        let is_refused = |reply: &Option<(usize, Reply)>| {
+            let outcome = reply.as_ref().and_then(|(_, reply)| reply.is_success);
+            send.expected == ExpectedReply::Yes && outcome == Some(false)
+        };
+        if is_refused(&reply) && is_new_leader {
+            // A node may only step down, and accept the next attempt. It need not do so in every role.
+            reply = self.call(peer, send)?;
+        }
+        if is_refused(&reply) && self.replaces_entry(&self.request(peer, send)) {
             // A node may only delete the conflict, and accept the next attempt.
             reply = self.call(peer, send)?;
         }

@@ -185,6 +185,7 @@ impl Raft {
             }
         }
         let (role, old_term) = (self.role, self.state.term);
+        let only_steps_down = self.style.only_steps_down_as == Some(role);
         let has_leader = role == Role::Leader
             || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
         if !(self.style.is_loyal && has_leader && matches!(message, Message::RequestVote(_))) {
@@ -222,7 +223,7 @@ impl Raft {
                         ..AppendReply::default()
                     }));
                 }
-                if theirs > old_term && self.style.adopts_term_before_append {
+                if theirs > old_term && self.style.adopts_term_before_append || only_steps_down {
                     append.prev_log_index = NO_INDEX;
                 }
                 let mut reply = self.append(append);
@@ -275,7 +276,8 @@ impl Raft {
                             .match_index
                             .then_some(Message::InstallSnapshotReply { term, match_index: 0 });
                     }
-                    let is_unread = theirs > old_term && self.style.adopts_term_before_snapshot;
+                    let is_unread =
+                        theirs > old_term && self.style.adopts_term_before_snapshot || only_steps_down;
                     if !is_unread && !self.has(Bug::IgnoresSnapshots) {
                         self.install(snapshot);
                     }

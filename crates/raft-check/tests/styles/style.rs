@@ -2,6 +2,7 @@
 
 use crate::bug::Bug;
 use crate::message::Call;
+use crate::raft::Role;
 use fastrand::Rng;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -161,6 +162,8 @@ pub(crate) struct Style {
     pub(crate) adopts_term_before_snapshot: bool,
     /// It also refuses an append of a newer term, with that term.
     pub(crate) adopts_term_before_append: bool,
+    /// In this role, it only steps down for a leader's request, and handles the next attempt. No seed draws it.
+    pub(crate) only_steps_down_as: Option<Role>,
     /// A leader sends no commit index beyond what the receiver has confirmed, so its followers need no limit.
     pub(crate) limits_commit_to_match: bool,
     /// Each round of heartbeats has further ones with this previous index. Every follower refuses -1, and accepts 0.

@@ -394,6 +394,20 @@ fn follower_may_take_only_the_term_from_an_append() {
 }
 
 #[test]
+fn candidate_or_leader_may_only_step_down_and_accept_the_retry() {
+    for role in [Role::Candidate, Role::Leader] {
+        let style = Style {
+            only_steps_down_as: Some(role),
+            // Its leader counts no copy for a snapshot.
+            adopts_term_before_snapshot: true,
+            ..Style::default()
+        };
+        let verdicts = verdicts(style, "elections replication commit reads restarts snapshots");
+        assert!(verdicts.iter().all(|verdict| *verdict == Passed), "{role:?}");
+    }
+}
+
+#[test]
 fn copy_that_takes_only_the_term_gets_the_request_again() {
     // These leaders rely on the hints of their followers.
     for (seed, exam) in [(33, "diverged-after-snapshot"), (34, "lagging-follower")] {
