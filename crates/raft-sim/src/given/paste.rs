@@ -136,6 +136,7 @@ fn guess(text: String) -> Result<Reading, TableError> {
     let (mut rows, mut indexes, mut skipped) = (Vec::new(), None, Vec::new());
     let has_states = has_word_in(STOPPED_WORDS, &text);
     let mut previous = String::new();
+    let mut name_above = None;
     let mut empty_cells = None;
     for (number, line) in (1..).zip(text.split(LINE_ENDS)) {
         let line = if is_latex {
@@ -154,23 +155,29 @@ fn guess(text: String) -> Result<Reading, TableError> {
                     return Err(Problem::OtherColumn.at(number));
                 }
                 Line::Indexes(first) => indexes = Some((number, first)),
-                Line::Skipped => skipped.push(number),
-                // Above `Bob: 1`, the line `Alice:` is hardly a title.
-                Line::Row(row)
-                    if rows.is_empty()
-                        && is_plain_name(&previous)
-                        && row.label.as_deref().is_some_and(is_plain_name) =>
-                {
-                    return Err(Problem::TitleOrLog.at(number - 1));
+                Line::Skipped if rows.is_empty() && is_role(line) => {
+                    return Err(Problem::TitleOrLog.at(number));
                 }
-                Line::Row(row) => rows.push(PastedRow {
-                    line: number,
-                    row,
-                    has_colon: line.contains(':'),
-                    is_only_label: words(line).len() == 1
-                        && !line.contains([':', '['])
-                        && !line.contains(ends_cell),
-                }),
+                Line::Skipped => skipped.push(number),
+                Line::Row(row) => {
+                    if rows.is_empty() && is_plain_name(&previous) {
+                        name_above = Some(number - 1);
+                    }
+                    // Above `Bob: 1`, the line `Alice:` is hardly a title, also if `Leader: 1` stands between them.
+                    let is_named = row.label.as_deref().is_some_and(is_plain_name);
+                    if let Some(line) = name_above.filter(|_| is_named) {
+                        return Err(Problem::TitleOrLog.at(line));
+                    }
+                    name_above.take_if(|_| !row.label.as_deref().is_some_and(is_role));
+                    rows.push(PastedRow {
+                        line: number,
+                        row,
+                        has_colon: line.contains(':'),
+                        is_only_label: words(line).len() == 1
+                            && !line.contains([':', '['])
+                            && !line.contains(ends_cell),
+                    });
+                }
             }
         }
         line.trim_end_matches(ends_word)
@@ -410,6 +417,14 @@ fn is_short_name(label: &str) -> bool {
     let mut chars = label.strip_prefix('#').unwrap_or(label).chars();
     chars.all(|char| char.is_alphanumeric() || "().-_".contains(char))
         && (is_short || is_numbered || is_in("leader", label))
+}
+
+/// `Follower`, `old leader` and `Follower (crashed)` may name a node. `Leader election` does not.
+fn is_role(text: &str) -> bool {
+    let text = text.replace(':', " ");
+    let mut words = words(&text);
+    words.retain(|word| !is_in(STOPPED_WORDS, word));
+    matches!(words[..], [role] | [_, role] if is_in(ROLE_WORDS, role))
 }
 
 fn is_plain_name(text: &str) -> bool {

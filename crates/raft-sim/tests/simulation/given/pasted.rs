@@ -79,6 +79,7 @@ fn empty_log_in_the_first_line_is_no_title() {
         "Server A:\nServer B: 1",
         "Server 1\t\t\nServer 2\t1",
         "Alice: -\nBob: 1",
+        "Follower\t\t\t: -\nLeader\t1",
         "S1\nS2 1",
     ] {
         assert_eq!(
@@ -125,6 +126,16 @@ fn unclear_text_gets_a_sentence_with_its_line() {
         ("A 1 1 term: 5", 1, "colon"),
         ("Alice: 1 x\nBob: 1", 1, "“x”"),
         ("Alice:\nBob: 1", 1, "title or a log"),
+        ("Alice\t\t\nLeader\t1\t1\nBob\t1", 1, "title or a log"),
+        (
+            "Follower\t\t\t\nLeader\t1\t1\t2\nFollower\t1\t1",
+            1,
+            "title or a log",
+        ),
+        ("Follower:\n\nLeader: 1 1\n\nS3: 1", 1, "title or a log"),
+        ("Figure 7\nCandidate,,\nA,1,1\nB,1,", 2, "title or a log"),
+        ("Old leader\t\t\nLeader\t1\t1", 1, "title or a log"),
+        ("Follower (crashed)\t\t\nLeader\t1\t1", 1, "title or a log"),
         ("1-1-2\n1-1", 1, "“1-1-2”"),
         ("1x 1 2", 1, "“1x”"),
         ("A: 1*3", 1, "“1*3”"),
