@@ -382,6 +382,29 @@ test("run can be saved in the tab opened from a frame with the guide's sandbox a
   expect((await download(other.page, () => other.share("save"))).name).toContain("2a");
 });
 
+test("link out of a sandboxed frame that plays opens its run, however busy the page is", async ({ page, context, browserName }) => {
+  const sandbox = /sandbox="[^"]*"/.exec(await guide())?.[0] ?? "sandbox";
+  served = `<!doctype html><iframe src="${frame("seed=2a&speed=1&autoplay=1")}" ${sandbox} width="640" height="400"></iframe>`;
+  const link = page.frameLocator("iframe").locator('[data-command="way-out"]');
+  for (const open of [() => link.click(), () => link.press("Enter")]) {
+    await page.goto(clickableHost(browserName));
+    await expect(page.frameLocator("iframe").locator('[data-role="leader"]').first()).toBeVisible();
+    // On a busy page, yew delivers its messages in a later task. This one is too busy to deliver any.
+    await link.evaluate(async () => {
+      let now = Date.now();
+      Object.assign(Date, { now: () => (now += 20) });
+      const later = setTimeout.bind(window);
+      Object.assign(window, { setTimeout: () => 0 });
+      dispatchEvent(new Event("resize"));
+      await new Promise((done) => later(done));
+    });
+    const [other] = await Promise.all([context.waitForEvent("page"), open()]);
+    await expect(other).toHaveURL(/#run=/);
+    await expect(other.locator("[data-seed]")).toHaveText("2a");
+    await other.close();
+  }
+});
+
 test("lesson in a frame has its sentences, question, exercises and Back, and leaves the host's history alone", async ({ page, browserName }) => {
   served = `<!doctype html><iframe src="${frame(`#${linkTo(LESSON)}`)}" width="620" height="480"></iframe>`;
   await page.goto(clickableHost(browserName));

@@ -211,9 +211,11 @@ impl Component for App {
                 export: Export::new(link.callback(Msg::Export)),
                 import: Import::new(link.callback(Msg::Import)),
             },
-            embed: start
-                .embed
-                .map(|embed| Embedded::new(&embed, link.callback(Msg::Embed))),
+            embed: start.embed.map(|embed| {
+                let scope = link.clone();
+                let fragment = move |()| Some(scope.get_component()?.visit.link_out_of_frame());
+                Embedded::new(&embed, link.callback(Msg::Embed), Callback::from(fragment))
+            }),
             live: Live::new(start.live, link.callback(Msg::Live)),
             listeners: listen(ctx),
         };

@@ -91,6 +91,12 @@ impl Visit {
         }
     }
 
+    /// Returns the link to what this frame shows. While that is being loaded, or if it is too long, returns the frame's own.
+    pub fn link_out_of_frame(&self) -> String {
+        let link = self.link_for_frame().ok().filter(|_| self.is_ready());
+        link.unwrap_or_else(|| self.host.entry().0)
+    }
+
     fn link_to_run(&self) -> Result<String, Notice> {
         let lab = &self.lab;
         let (recording, event) = (lab.recording(), lab.event());

@@ -40,8 +40,6 @@ pub enum Msg {
     InView(bool),
     /// The user has clicked a stage that only shows a run.
     StageClicked,
-    /// Update the link to the full page, because the user is about to open it.
-    UpdateFullPageLink,
     /// The host page sent a message, which may be invalid.
     Received(Result<HostRequest, HostRequestError>),
     /// The timer for sending the next state to the host page has ended.
@@ -52,6 +50,8 @@ pub struct Embedded {
     /// True if the caption, the timeline and the buttons are shown.
     pub controls: bool,
     full_page_link: NodeRef,
+    /// Returns the fragment that opens the same run at the current event, or the same step of a lesson.
+    fragment_in_sight: Callback<(), Option<String>>,
     /// True if the frame is in view. The run plays only then.
     pub in_view: bool,
     watch: Option<VisibilityObserver>,
@@ -66,7 +66,7 @@ pub struct Embedded {
 
 impl Embedded {
     /// Starts to listen to the host page if the address names its origin.
-    pub fn new(embed: &Embed, send: Callback<Msg>) -> Self {
+    pub fn new(embed: &Embed, send: Callback<Msg>, fragment_in_sight: Callback<(), Option<String>>) -> Self {
         let on_request = send.reform(Msg::Received);
         let host = embed
             .host
@@ -75,6 +75,7 @@ impl Embedded {
         Self {
             controls: embed.controls,
             full_page_link: NodeRef::default(),
+            fragment_in_sight,
             in_view: true,
             watch: None,
             host,
@@ -96,7 +97,6 @@ impl Embedded {
                 lab.notify(texts::ONLY_SHOWS);
                 return Reply::RENDER;
             }
-            Msg::UpdateFullPageLink => self.update_full_page_link(visit),
             Msg::SendState => {
                 self.throttle.timer_fired();
                 self.notify_host(lab, ready);
@@ -173,14 +173,6 @@ impl Embedded {
         }
     }
 
-    /// Updates the link to the full page, so that it opens the same run at the current event, or the same
-    /// step of a lesson.
-    fn update_full_page_link(&self, visit: &Visit) {
-        if let (Some(link), Ok(fragment)) = (self.full_page_link.cast::<Element>(), visit.link_for_frame()) {
-            let _ = link.set_attribute("href", &(address::page() + "#" + &fragment));
-        }
-    }
-
     /// Starts to observe whether the stage is in view, and reports each change.
     pub fn watch(&mut self, stage: &Element) {
         if self.watch.is_none() {
@@ -227,14 +219,21 @@ impl Embedded {
         })
     }
 
-    /// The link to the full page.
+    /// The link to the full page. It gets its run when the user is about to open it.
     pub fn full_page_link(&self) -> Html {
+        let link = self.full_page_link.clone();
+        let fragment = self.fragment_in_sight.clone();
+        // A message would be too late: on a busy page, yew delivers it only after the browser has followed the link.
+        let update = Callback::from(move |()| {
+            if let (Some(link), Some(fragment)) = (link.cast::<Element>(), fragment.emit(())) {
+                let _ = link.set_attribute("href", &(address::page() + "#" + &fragment));
+            }
+        });
         html! {
             <a class="way-out" href={address::page()} target="_blank" rel="noopener" ref={self.full_page_link.clone()}
                data-command="way-out" title={texts::OPEN_HELP.now()}
-               onpointerdown={self.send.reform(|_: PointerEvent| Msg::UpdateFullPageLink)}
-               onclick={self.send.reform(|_: MouseEvent| Msg::UpdateFullPageLink)}
-               oncontextmenu={self.send.reform(|_: MouseEvent| Msg::UpdateFullPageLink)}>
+               onpointerdown={update.reform(|_: PointerEvent| ())} onclick={update.reform(|_: MouseEvent| ())}
+               oncontextmenu={update.reform(|_: MouseEvent| ())}>
                 <span>{ texts::OPEN.now() }</span>{ Icon::OpenExternal.html() }
             </a>
         }
