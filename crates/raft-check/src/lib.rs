@@ -19,6 +19,7 @@ mod directory;
 mod exam;
 mod json;
 mod lab;
+mod lateness;
 mod listen;
 mod message;
 mod missing;

@@ -5,6 +5,7 @@
 
 use crate::buffering;
 use crate::exam;
+use crate::lateness;
 use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request, WRITE_VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::probe;
@@ -20,6 +21,8 @@ const TIMEOUT_MIN: Duration = Duration::from_millis(100);
 const FIRST_ELECTION_TIMEOUT: Duration = Duration::from_secs(12);
 /// After this many vote requests without a leader, there will be none.
 const VOTE_REQUESTS_MAX: usize = 40;
+/// Nodes that send each other nothing wait for no delivery, so only a stall this long can hide what they do.
+const SILENCE_LATENESS_MAX: Duration = Duration::from_secs(1);
 const FLOOD_MESSAGES_PER_SECOND: usize = 1_000;
 /// The number of entries that exams can choose from.
 const SAMPLE_WRITES: usize = 8;
@@ -54,6 +57,9 @@ struct FaultFreeRun {
     hang: Option<String>,
     /// A crash or a flood.
     early_end: Option<Problem>,
+    was_late: bool,
+    /// Messages have arrived in bursts, as they do if the program does not flush its output.
+    has_bursts: bool,
 }
 
 pub(crate) fn listen(
@@ -135,8 +141,15 @@ measured_timeout: fault_free_run.measured_timeout,
         unread_in_new_term: Vec::new(),
         early_end: fault_free_run.early_end.as_ref().map(Problem::to_string),
         hang: fault_free_run.hang,
+        was_late: fault_free_run.was_late,
         fault_free_run: transcript,
     };
+    if fault_free_run.has_bursts {
+        spelling.obstacle = Some(format!(
+            "Your messages arrived late, and several at a time. {}",
+            lateness::EXCUSE
+        ));
+    }
     spelling.abilities = abilities(&spelling.fault_free_run, &spelling);
     spelling
         .abilities
@@ -197,7 +210,26 @@ impl FaultFreeRun {
     const FULL_HEALTH: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
     const SILENT_PROGRAM_HEALTH: (bool, bool, usize, bool) = (true, true, 0, false);
 
+    /// Gives the program a second chance if the checker has been late.
     fn run(
+        launch: &dyn Launch,
+        reader: &Reader,
+        has_own_clients: bool,
+        leaders: usize,
+    ) -> Result<Self, Problem> {
+        let first = Self::run_once(launch, reader, has_own_clients, leaders)?;
+        if !first.was_late || first.health() == Self::FULL_HEALTH {
+            return Ok(first);
+        }
+        let second = Self::run_once(launch, reader, has_own_clients, leaders)?;
+        Ok(if second.health() < first.health() {
+            first
+        } else {
+            second
+        })
+    }
+
+    fn run_once(
         launch: &dyn Launch,
         reader: &Reader,
         has_own_clients: bool,
@@ -230,19 +262,24 @@ impl FaultFreeRun {
         let hang = (!has_crashed)
             .then(|| listener.find_hang(has_own_clients))
             .flatten();
-        if has_own_clients && buffering::is_seen(&listener.wire.transcript, listener.timeout) {
+        let has_bursts = has_own_clients && buffering::is_seen(&listener.wire.transcript, listener.timeout);
+        let persists = listener.ask_for_state();
+        let was_late = listener.was_late();
+        if has_bursts && !was_late {
             let text = "the program's messages arrive late, and several at a time. Flush standard output after each message";
             return Err(Problem::Output(text.to_owned()));
         }
         Ok(Self {
             hang,
-            persists: listener.ask_for_state(),
+            persists,
             events: std::mem::take(&mut listener.wire.transcript.events),
             supports: std::mem::take(&mut listener.wire.supports),
             timeout: listener.timeout,
             measured_timeout: listener.measured_timeout,
             heartbeat: listener.heartbeat.unwrap_or(listener.timeout / 3),
             early_end,
+            was_late,
+            has_bursts,
         })
     }
 
@@ -451,6 +488,16 @@ impl Listener<'_> {
             }
         }
         None
+    }
+
+    fn was_late(&mut self) -> bool {
+        let lateness = self.wire.take_lateness();
+        let mut events = self.wire.transcript.events.iter();
+        if events.any(|event| matches!((event.from, event.to), (Endpoint::Node(_), Endpoint::Node(_)))) {
+            lateness::matters(lateness, self.measured_timeout)
+        } else {
+            lateness > SILENCE_LATENESS_MAX
+        }
     }
 
     fn measure_timeout(&mut self, started: Duration) {

@@ -3,6 +3,7 @@
 //! "Not written yet" requires that the program had the occasion, and that nothing suggests that it took it.
 
 use crate::consequence::{self, Risk};
+use crate::lateness;
 use crate::message::{Answer, Endpoint, Kind, Meaning};
 use crate::report::{Finding, Rule, Verdict};
 use crate::spelling::{Ability, Spelling, writes_in};
@@ -178,6 +179,10 @@ fn waits_for_input(spelling: &Spelling) -> bool {
 fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spelling) -> Finding {
     if let Some(obstacle) = &spelling.obstacle {
         return Finding::new(rule, Verdict::CannotTell, obstacle);
+    }
+    if spelling.was_late {
+        let reason = format!("In a calm cluster, {missing}. {}", lateness::EXCUSE);
+        return Finding::new(rule, Verdict::CannotTell, reason);
     }
     if needs_mapping(spelling) {
         let reason =

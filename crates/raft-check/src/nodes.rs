@@ -30,6 +30,12 @@ pub trait Nodes {
 
     /// Returns the last lines of a node's standard error, and how many it has written in all.
     fn stderr(&self, node: usize) -> (Vec<String>, u64);
+
+    /// Returns the longest time since the previous call for which a line or a deadline had to wait for the checker.
+    /// In virtual time, nothing has to.
+    fn take_lateness(&mut self) -> Duration {
+        Duration::ZERO
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,5 +1,6 @@
 //! Asks fresh copies of the program what a calm run does not show, such as how it refuses.
 
+use crate::lateness;
 use crate::message::{Endpoint, Entry, Kind, Meaning, Request, length, prefix, term_at};
 use crate::nodes::{Launch, Problem};
 use crate::spelling::{Id, Reader, ReplyCase, Sample, Spelling, Writer, find_voted_for};
@@ -230,6 +231,10 @@ pub(crate) fn probe_node_copy(
     for _ in 0..3 {
         let mut wire = Wire::new(launch.nodes(), &spelling.reader, nodes);
         let reaction = ask_copy(&mut wire, spelling, nodes, sample, deliveries)?;
+        let was_late = lateness::matters(wire.take_lateness(), spelling.measured_timeout);
+        if was_late && !matches!(reaction, Reaction::Reply(_)) {
+            continue;
+        }
         // On a busy machine, the copy may campaign before it gets the request.
         let mut replies = wire.transcript.events.iter().filter_map(Event::reply);
         if !matches!(reaction, Reaction::Unusable) || replies.all(|reply| reply.term <= Some(sample.term)) {

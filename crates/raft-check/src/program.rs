@@ -18,6 +18,8 @@ const LINE_BYTES_MAX: u64 = 1 << 20;
 const STDERR_LINES_MAX: usize = 12;
 const STDERR_LINE_CHARS_MAX: usize = 200;
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// A program that polls its input, but reads it through a buffer, misses a line that arrives with another.
+const LINE_PAUSE: Duration = Duration::from_millis(1);
 
 /// The process groups that are alive.
 static PROCESS_GROUPS: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
@@ -115,6 +117,8 @@ impl Launch for Program {
             sender,
             lines,
             peeked: None,
+            polled: Instant::now(),
+            lateness: Lateness::default(),
             directory: if self.is_lab {
                 Directory::empty()
             } else {
@@ -127,6 +131,18 @@ impl Launch for Program {
 /// A line of a process with this id, and when it was read. `None` is the end of its output.
 type Line = (u32, Option<Output>, Instant);
 
+/// The longest time for which something had to wait for one of the checker's threads.
+#[derive(Clone, Default)]
+struct Lateness(Arc<Mutex<Duration>>);
+
+impl Lateness {
+    /// Call it when doing something that was due at this time.
+    fn record(&self, due: Instant) {
+        let mut longest = lock(&self.0);
+        *longest = due.elapsed().max(*longest);
+    }
+}
+
 struct Processes<'a> {
     program: &'a Program,
     started: Instant,
@@ -134,13 +150,16 @@ struct Processes<'a> {
     sender: SyncSender<Line>,
     lines: Receiver<Line>,
     peeked: Option<Line>,
+    /// When this thread has last looked for a line.
+    polled: Instant,
+    lateness: Lateness,
     /// Dropped after the processes.
     directory: io::Result<Directory>,
 }
 
 struct Process {
     group: Group,
-    stdin: SyncSender<String>,
+    stdin: SyncSender<(String, Instant)>,
     stderr: Arc<Mutex<Stderr>>,
 }
 
@@ -165,8 +184,31 @@ fn read_lines(pipe: impl Read, mut handle: impl FnMut(&[u8]) -> bool) {
     }
 }
 
+/// Writes each line, which comes with the time at which it was sent.
+fn write_lines(
+    mut pipe: impl Write,
+    lines: impl IntoIterator<Item = (String, Instant)>,
+    lateness: &Lateness,
+) -> io::Result<()> {
+    // The pauses are on purpose, so a program's own flood does not make the checker late. A sleep is never exact.
+    let mut earliest = None;
+    for (line, sent) in lines {
+        let due = sent.max(earliest.unwrap_or(sent));
+        lateness.record(due);
+        pipe.write_all(line.as_bytes())?;
+        thread::sleep(LINE_PAUSE);
+        earliest = Some(due + 2 * LINE_PAUSE);
+    }
+    Ok(())
+}
+
 impl Process {
-    fn start(program: &Program, directory: Option<&Path>, sender: SyncSender<Line>) -> io::Result<Self> {
+    fn start(
+        program: &Program,
+        directory: Option<&Path>,
+        sender: SyncSender<Line>,
+        lateness: Lateness,
+    ) -> io::Result<Self> {
         let (name, arguments) = program.command.split_first().ok_or(io::ErrorKind::NotFound)?;
         let mut command = Command::new(name);
         command
@@ -181,23 +223,15 @@ impl Process {
         }
         let mut group = Group::spawn(&mut command)?;
         let (id, child) = (group.0.id(), &mut group.0);
-        let (Some(mut input), Some(output), Some(errors)) =
+        let (Some(input), Some(output), Some(errors)) =
             (child.stdin.take(), child.stdout.take(), child.stderr.take())
         else {
             return Err(io::ErrorKind::BrokenPipe.into());
         };
-        let (stdin, waiting) = sync_channel::<String>(1_000);
+        let (stdin, waiting) = sync_channel(1_000);
         let stderr = Arc::<Mutex<Stderr>>::default();
         let captured = stderr.clone();
-        thread::Builder::new().spawn(move || {
-            // A program that polls its input, but reads it through a buffer, misses a line that arrives with another.
-            let write = |line: String| {
-                input
-                    .write_all(line.as_bytes())
-                    .map(|()| thread::sleep(Duration::from_millis(1)))
-            };
-            waiting.into_iter().try_for_each(write)
-        })?;
+        thread::Builder::new().spawn(move || write_lines(input, waiting, &lateness))?;
         thread::Builder::new().spawn(move || {
             read_lines(output, |line| {
                 let output = match String::from_utf8_lossy(line).trim() {
@@ -266,8 +300,9 @@ impl Nodes for Processes<'_> {
                 "cannot prepare a working directory for the program: {error}"
             ))
         })?;
+        let sender = self.sender.clone();
         let process =
-            Process::start(self.program, directory.path(), self.sender.clone()).map_err(|error| {
+            Process::start(self.program, directory.path(), sender, self.lateness.clone()).map_err(|error| {
                 let name = self
                     .program
                     .command
@@ -293,13 +328,15 @@ impl Nodes for Processes<'_> {
                 Problem::Start(format!("cannot start {}: {advice}", printable(&name, 200)))
             })?;
         self.running.insert(node, process);
+        // A slow start matters only if a line of another node has waited for it.
+        self.polled = Instant::now();
         Ok(())
     }
 
     fn send(&mut self, node: usize, line: &str) {
         if let Some(process) = self.running.get(&node) {
             // A program that does not read loses its messages.
-            let _ = process.stdin.try_send(format!("{line}\n"));
+            let _ = process.stdin.try_send((format!("{line}\n"), Instant::now()));
         }
     }
 
@@ -307,17 +344,22 @@ impl Nodes for Processes<'_> {
         loop {
             self.program.limits.check()?;
             let left = until.saturating_sub(self.now());
+            let wait = left.min(POLL_INTERVAL);
             if self.peeked.is_none() {
-                self.peeked = self.lines.recv_timeout(left.min(POLL_INTERVAL)).ok();
+                self.peeked = self.lines.recv_timeout(wait).ok();
             }
+            // If the whole process has stalled, lines were read late too, and their times do not show it.
+            self.lateness.record(self.polled + wait);
+            self.polled = Instant::now();
             // A line that came in time counts, even if this thread has stalled since.
             let is_in_time = |(_, _, at): &mut Line| at.duration_since(self.started) <= until;
-            let Some((id, output, _)) = self.peeked.take_if(is_in_time) else {
+            let Some((id, output, read)) = self.peeked.take_if(is_in_time) else {
                 if left.is_zero() {
                     return Ok(None);
                 }
                 continue;
             };
+            self.lateness.record(read);
             if let Some(Output::Line(line)) = &output
                 && let Some(reason) = line.strip_prefix("cannot check: ")
                 && self.program.is_lab
@@ -341,12 +383,36 @@ impl Nodes for Processes<'_> {
         };
         (stderr.lines.iter().cloned().collect(), stderr.count)
     }
+
+    fn take_lateness(&mut self) -> Duration {
+        std::mem::take(&mut lock(&self.lateness.0))
+    }
 }
 
 #[cfg(test)]
 #[cfg(unix)]
 mod tests {
-    use super::{Duration, Launch, Limits, Output, POLL_INTERVAL, Program, thread};
+    use super::*;
+
+    #[test]
+    fn stall_is_reported_once_even_if_no_line_has_waited() {
+        let program = Program::new(vec!["cat".into()], Limits::default());
+        let mut nodes = program.nodes();
+        nodes.start(0).unwrap();
+        thread::sleep(POLL_INTERVAL);
+        assert_eq!(nodes.next(Duration::ZERO), Ok(None));
+        assert!(nodes.take_lateness() >= POLL_INTERVAL);
+        assert_eq!(nodes.take_lateness(), Duration::ZERO);
+    }
+
+    #[test]
+    fn short_stalls_of_the_writer_add_up() {
+        let lateness = Lateness::default();
+        let lines = vec![(String::new(), Instant::now()); 20];
+        let stalling = lines.into_iter().inspect(|_| thread::sleep(5 * LINE_PAUSE));
+        write_lines(io::sink(), stalling, &lateness).unwrap();
+        assert!(*lock(&lateness.0) >= 80 * LINE_PAUSE);
+    }
 
     #[test]
     fn line_that_came_in_time_is_returned_after_the_deadline() {

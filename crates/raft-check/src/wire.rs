@@ -250,6 +250,10 @@ impl<'a> Wire<'a> {
         self.nodes.now()
     }
 
+    pub(crate) fn take_lateness(&mut self) -> Duration {
+        self.nodes.take_lateness()
+    }
+
     pub(crate) fn event(&self, number: usize) -> &Event {
         &self.transcript.events[number]
     }

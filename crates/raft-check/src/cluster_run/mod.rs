@@ -9,6 +9,7 @@ mod rules;
 use crate::cluster_run::restarts::Incarnation;
 use crate::cluster_run::rules::Rules;
 use crate::consequence::{self, Risk};
+use crate::lateness;
 use crate::message::{Endpoint, Meaning, WRITE_VALUES};
 use crate::missing;
 use crate::nodes::{Launch, Problem};
@@ -99,6 +100,8 @@ enum Abort {
     Violation(Box<Violation>),
     /// The cluster has not recovered. A busy machine can cause that once.
     Stuck(Box<Violation>),
+    /// The cluster has not recovered while the checker was late.
+    Late,
     Problem(Problem),
 }
 
@@ -131,6 +134,8 @@ struct Run<'a> {
     /// The value of the latest write.
     value: i64,
     next_request: Duration,
+    /// The checker was late at some time in this run.
+    was_late: bool,
 }
 
 pub(crate) fn run(
@@ -144,7 +149,7 @@ pub(crate) fn run(
         return Ok(first);
     }
     let (second, _) = run_once(launch, spelling, faults, seed.wrapping_add(1))?;
-    if second.verdict == Verdict::Broken {
+    if second.verdict == Verdict::Broken || second.reason.ends_with(lateness::EXCUSE) {
         return Ok(second);
     }
     Ok(Finding {
@@ -175,11 +180,17 @@ fn run_once(
         incarnations: Default::default(),
         value: WRITE_VALUES.start + 1_000,
         next_request: Duration::ZERO,
+        was_late: false,
     };
     let end = run.run().err();
+    run.was_late |= run.has_been_late();
     let events = &run.wire.transcript.events;
-    let flood = match &end {
+    let early_end = match &end {
         Some(Abort::Problem(Problem::Flood(text))) => Some(sentence(text)),
+        Some(Abort::Late) => Some(format!(
+            "Your nodes did not agree again when the faults had ended. {}",
+            lateness::EXCUSE
+        )),
         _ => None,
     };
     let (violation, is_stuck) = match end {
@@ -189,7 +200,9 @@ fn run_once(
                 (Some(nonlinearizable), false)
             }),
         // The messages so far still count.
-        None | Some(Abort::Problem(Problem::Flood(_))) => (linearizable::check(&run.wire.transcript), false),
+        None | Some(Abort::Late | Abort::Problem(Problem::Flood(_))) => {
+            (linearizable::check(&run.wire.transcript), false)
+        }
         Some(Abort::Problem(Problem::Exit(text))) => {
             let crash = Violation {
                 title: CRASH_TITLE,
@@ -204,7 +217,7 @@ fn run_once(
         Some(Abort::Problem(problem)) => return Err(problem),
     };
     let Some(violation) = violation else {
-        return Ok((run.without_violation(flood), false));
+        return Ok((run.without_violation(early_end), false));
     };
     let rule = Rule {
         title: violation.title.to_owned(),
@@ -239,14 +252,22 @@ fn run_once(
 }
 
 impl Run<'_> {
-    fn without_violation(&self, flood: Option<String>) -> Finding {
+    /// Returns whether the checker has been late since the previous call.
+    fn has_been_late(&mut self) -> bool {
+        lateness::matters(self.wire.take_lateness(), self.spelling.measured_timeout)
+    }
+
+    fn without_violation(&self, early_end: Option<String>) -> Finding {
         let rule = self.faults.rule();
         if let Some(finding) = missing::judge(&rule, &NEEDED_TO_PASS, self.spelling) {
             return finding;
         }
-        let doubt = match (flood, self.gap()) {
-            // A flood ends the run before its recovery.
-            (Some(flood), gap) if gap.is_some() || self.faults != Faults::Network => flood,
+        let doubt = match (early_end, self.gap()) {
+            // The run has ended before its recovery.
+            (Some(cause), gap) if gap.is_some() || self.faults != Faults::Network => cause,
+            (_, Some(_)) if self.was_late => {
+                format!("The run did not get to its point. {}", lateness::EXCUSE)
+            }
             _ if self.rules.leader.is_none() => {
                 "No node became the leader. Settle `majority-wins` first.".to_owned()
             }

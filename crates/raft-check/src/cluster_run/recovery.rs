@@ -14,6 +14,8 @@ const LEADERS_MAX: usize = 6;
 impl Run<'_> {
     pub(super) fn recover(&mut self) -> Result<(), Abort> {
         self.fault = Fault::None;
+        // Until now, a late checker was only one more fault.
+        self.was_late |= self.has_been_late();
         let (first, limit) = (self.wire.transcript.events.len(), 2 * self.spelling.overdue());
         let ends = self
             .wire
@@ -75,6 +77,9 @@ impl Run<'_> {
             if confirmed.is_some_and(|value| self.rules.node_missing_write(value).is_none()) {
                 return Ok(());
             }
+        }
+        if self.has_been_late() {
+            return Err(Abort::Late);
         }
         let behind = confirmed.and_then(|value| self.rules.node_missing_write(value));
         let what = behind.map_or("no write was confirmed".to_owned(), |node| {

@@ -72,7 +72,7 @@ pub(super) struct Attempt<'a> {
     copies: Option<&'a mut NodeCopies>,
     pub(super) has_inferred_hints: bool,
     /// How long the node has waited for each copy.
-    pub(super) pauses: Vec<Duration>,
+    pauses: Vec<Duration>,
     /// The `type` or the receiver of a message that the node may be waiting for an answer to.
     pub(super) unanswered: Option<String>,
     /// The terms in which the node has asked for votes.

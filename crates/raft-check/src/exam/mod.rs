@@ -32,6 +32,7 @@ use crate::exam::cases::Case;
 use crate::exam::copies::NodeCopies;
 use crate::exam::repeats::Overlap;
 use crate::exam::script::{Line, Step};
+use crate::lateness;
 use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
@@ -194,6 +195,7 @@ impl Exam {
         let (mut wrong, mut overdue_count, mut unclear) = (0, 0, 0);
         let (mut doubt, mut copies) = (String::new(), NodeCopies::default());
         let mut guessed_fields = Vec::new();
+        let mut late_count = 0;
         let mut interruptions_by_line = vec![0; self.script.len()];
         for number in 1..=ATTEMPTS_MAX {
             let peers = (number > 1 || self.real_replies).then_some(&mut copies);
@@ -205,8 +207,12 @@ impl Exam {
             // A node that does not campaign has said nothing about its log.
             let is_judged =
                 line.is_judged && !(line.step.reveals_log_end() && matches!(stop, StopReason::Overdue(_)));
-            let was_slow = attempt.pauses.iter().any(|pause| *pause > spelling.timeout / 2);
+            let was_late = lateness::matters(attempt.wire.take_lateness(), spelling.measured_timeout);
             match stop {
+                _ if was_late && self.depends_on_timing(&stop, line) => {
+                    late_count += 1;
+                    is_chancy = true;
+                }
                 StopReason::Passed => match self.doubt_about_pass(&attempt) {
                     Some(_) if attempt.has_inferred_hints => {}
                     Some(text) => {
@@ -241,7 +247,7 @@ impl Exam {
                     let count = interruptions_by_line[attempt.line];
                     // The first attempt does not count if its hints were inferred.
                     let is_regular = number == ATTEMPTS_MAX && count >= ATTEMPTS_MAX - 1 && wrong == 0;
-                    if is_regular && !was_slow && !self.follows_restart(attempt.line) {
+                    if is_regular && !self.follows_restart(attempt.line) {
                         return Ok(self.interrupted_outcome(&attempt, &text, count));
                     }
                     let advice = if self.follows_restart(attempt.line) {
@@ -252,11 +258,6 @@ impl Exam {
                     };
                     doubt = format!(
                         "{text}. Too few of {ATTEMPTS_MAX} attempts got further. {advice}{JOBS_ADVICE}"
-                    );
-                }
-                StopReason::Overdue(text) if was_slow => {
-                    doubt = format!(
-                        "{text} But it had to wait for copies of your program that were slow to start.{JOBS_ADVICE}"
                     );
                 }
                 StopReason::Wrong(text) | StopReason::Overdue(text) if !is_judged => {
@@ -288,7 +289,9 @@ impl Exam {
                 }
             }
         }
-        if wrong > 0 {
+        if 2 * late_count > ATTEMPTS_MAX || late_count > 0 && doubt.is_empty() {
+            doubt = format!("Too few attempts got a result. {}{JOBS_ADVICE}", lateness::EXCUSE);
+        } else if wrong > 0 {
             doubt = format!(
                 "It failed once in {ATTEMPTS_MAX} attempts, which may be a race. Run this exam again."
             );
@@ -299,6 +302,18 @@ impl Exam {
             ..finding
         }
         .into())
+    }
+
+    /// Returns whether a late checker can be the reason why an attempt has ended in this way at this line.
+    fn depends_on_timing(&self, stop: &StopReason, line: &Line) -> bool {
+        match stop {
+            StopReason::Passed => {
+                (self.script.iter()).any(|line| line.is_judged && line.step.watches_timer())
+            }
+            StopReason::Wrong(_) => matches!(line.step, Step::TimeOut { .. } | Step::GetState(_)),
+            StopReason::Overdue(_) | StopReason::TimerInterfered(_) | StopReason::Unclear(_) => true,
+            StopReason::Problem(_) => false,
+        }
     }
 
     /// A node that cannot read a message refuses it, and commits nothing.

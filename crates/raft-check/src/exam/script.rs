@@ -228,6 +228,18 @@ impl Step {
         }
     }
 
+    /// Returns whether the step is about when a timer fires, so that a pause of the checker can hide a mistake.
+    pub(super) const fn watches_timer(&self) -> bool {
+        matches!(
+            self,
+            Self::StayFollower(_)
+                | Self::KeepVoting(_)
+                | Self::CampaignDespite(..)
+                | Self::TimeOut { despite: Some(_), .. }
+                | Self::SendHeartbeatsInTime(_)
+        )
+    }
+
     /// Returns whether passing the step shows that the node can read the checker's messages.
     pub(super) fn is_positive(&self) -> bool {
         match self {

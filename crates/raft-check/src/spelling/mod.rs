@@ -122,6 +122,8 @@ pub(crate) struct Spelling {
     pub(crate) early_end: Option<String>,
     /// A sentence about a node that has stopped answering in the calm run.
     pub(crate) hang: Option<String>,
+    /// The checker was late in the calm run, so the program may be able to do more than it has shown.
+    pub(crate) was_late: bool,
     /// The run from which all this was learned.
     pub(crate) fault_free_run: Transcript,
 }

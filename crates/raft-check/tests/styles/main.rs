@@ -3,6 +3,7 @@
 //! `CHECK_STYLES=0..150` chooses the seeds, and `--nocapture` shows the failures and the totals.
 
 mod bug;
+mod busy_machine;
 mod learning;
 mod message;
 mod program;

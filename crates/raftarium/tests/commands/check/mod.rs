@@ -11,9 +11,16 @@ use std::process::Command;
 
 const RAFTARIUM: &str = env!("CARGO_BIN_EXE_raftarium");
 
+/// Checks again if the report asks for that, because the machine was busy.
 fn check_in(directory: &Path, arguments: &str) -> CommandOutput {
+    const REPEATS_MAX: usize = 10;
     let mut check = command(&format!("check {arguments}"));
-    check.current_dir(directory).output().unwrap().into()
+    check.current_dir(directory);
+    let mut run = || CommandOutput::from(check.output().unwrap());
+    (0..REPEATS_MAX)
+        .map(|_| run())
+        .find(|ran| !ran.out.contains("the checker itself was late"))
+        .unwrap_or_else(run)
 }
 
 fn verdicts(report: &Value) -> Vec<(&str, &str)> {
