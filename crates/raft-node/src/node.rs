@@ -499,7 +499,10 @@ impl<M: StateMachine> Node<M> {
                 }
             }
         }
-        self.finish_commands();
+        let started = Clock::now();
+        while !self.finish_commands(started.elapsed()) {
+            std::thread::sleep(Duration::from_millis(1));
+        }
         self.wait_for_disk();
         self.kill()
     }
@@ -510,17 +513,15 @@ impl<M: StateMachine> Node<M> {
         self.0.shutdown_began.clone()
     }
 
-    /// Otherwise the outcome of the open commands would stay unknown.
-    fn finish_commands(&self) {
-        let started = Clock::now();
+    /// Lets the open commands end, whose outcome would otherwise stay unknown. Call it until it returns `true`, with the time
+    /// since the first call.
+    pub(crate) fn finish_commands(&self, elapsed: Duration) -> bool {
         self.0.open_pipelines.refuse_new();
-        while !self.0.open_pipelines.is_empty() && started.elapsed() < PIPELINES_TIMEOUT {
-            std::thread::sleep(Duration::from_millis(1));
+        if !self.0.open_pipelines.is_empty() && elapsed < PIPELINES_TIMEOUT {
+            return false;
         }
         self.0.requests.refuse_commands();
-        while self.0.requests.has_commands() && started.elapsed() < DRAIN_TIMEOUT {
-            std::thread::sleep(Duration::from_millis(1));
-        }
+        !self.0.requests.has_commands() || elapsed >= DRAIN_TIMEOUT
     }
 
     /// Waits until the present log is synced. An idle node logs a step of its clock only when a request wakes it.

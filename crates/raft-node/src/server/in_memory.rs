@@ -2,12 +2,13 @@
 
 use crate::Node;
 use crate::kv::KeyValue;
-use crate::server::Settings;
 use crate::server::redis::{Connection, Shared};
 use crate::server::requests::Requests;
+use crate::server::{SHUTDOWN_TIMEOUT, Settings};
 use std::sync::Arc;
 use tokio::io::DuplexStream;
 use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout_at};
 
 /// Dropping it closes all connections, as the end of a process does.
 pub(crate) struct InMemoryServer {
@@ -28,6 +29,15 @@ impl InMemoryServer {
             requests,
             settings,
             tasks,
+        }
+    }
+
+    /// Like [`crate::server::Server::shut_down`]. The result does not borrow the server.
+    pub(crate) fn shut_down(&self, began: Instant) -> impl Future<Output = ()> + use<> {
+        let stops = self.requests.stops().clone();
+        async move {
+            stops.send_replace(true);
+            let _ = timeout_at(began + SHUTDOWN_TIMEOUT, stops.closed()).await;
         }
     }
 

@@ -43,8 +43,10 @@ use tokio::sync::watch;
 
 /// After its last answer, the server reads and discards a client's data for at most this long.
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long after the start of a node's shutdown its clients may still get answers. Supervisors kill after 10 s or more.
-const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(6_900);
+/// How long after the start of a node's shutdown its clients may still get answers. Kubernetes kills after 30 s.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(25);
+/// A stop that takes longer is explained in the log.
+const SLOW_SHUTDOWN: Duration = Duration::from_secs(3);
 /// The time that HTTP connections get for a node's last answers.
 const LAST_RESPONSES_WAIT: Duration = Duration::from_millis(50);
 
@@ -290,14 +292,27 @@ impl Server {
     }
 
     /// Stops the server after [`Node::shut_down`]. Unlike dropping it, this lets clients get the node's last answers, so
-    /// that they repeat no write that has run. Blocks until each pipeline is answered, and at most until seven seconds
+    /// that they repeat no write that has run. Blocks until each pipeline is answered, and at most until 25 seconds
     /// after the call of [`Node::shut_down`].
     pub fn shut_down(self) {
         let started = *self.shutdown_began.get_or_init(Instant::now);
         self.stops.send_replace(true);
         std::thread::sleep(LAST_RESPONSES_WAIT);
-        while !self.stops.is_closed() && started.elapsed() < SHUTDOWN_TIMEOUT {
-            std::thread::sleep(Duration::from_millis(1));
+        let closes_within = |limit| {
+            while !self.stops.is_closed() && started.elapsed() < limit {
+                std::thread::sleep(Duration::from_millis(1));
+            }
+            self.stops.is_closed()
+        };
+        if closes_within(SLOW_SHUTDOWN) {
+            return;
+        }
+        let seconds = SHUTDOWN_TIMEOUT.as_secs();
+        log::info!("waits for the pipelines of Redis clients to end, for up to {seconds} s");
+        if !closes_within(SHUTDOWN_TIMEOUT) {
+            log::warn!(
+                "cuts the pipelines that have not ended: their clients may repeat writes that have run"
+            );
         }
     }
 }

@@ -48,13 +48,8 @@ impl Pipeline {
         self.waited >= BATCH_WAIT
     }
 
-    /// Returns whether commands are rejected, and not because the node is stopping.
-    pub(super) const fn has_failed(&self) -> bool {
-        !matches!(self.rejection, None | Some(RequestError::Stopping))
-    }
-
-    pub(super) const fn has_met_stop(&self) -> bool {
-        matches!(self.rejection, Some(RequestError::Stopping))
+    pub(super) const fn is_rejecting(&self) -> bool {
+        self.rejection.is_some()
     }
 
     /// Runs a request, unless the commands are being rejected. `request` must do nothing until it is polled.
@@ -76,6 +71,7 @@ impl Pipeline {
         // A rejected command certainly has no effect, even if the outcome of this one is unknown.
         self.rejection = match &answer {
             Err(RequestError::Stopping | RequestError::Stopped) => Some(RequestError::Stopping),
+            Err(error @ (RequestError::Paused | RequestError::NotAMember)) => Some(error.clone()),
             Err(error) if has_timed_out && error.is_safe_to_repeat() => Some(error.clone()),
             Err(_) if has_timed_out => Some(RequestError::NoLeader),
             Err(RequestError::Unknown) => Some(RequestError::NotApplied),
@@ -92,8 +88,9 @@ impl Pipeline {
         self.run(request).await.map_err(read_only_error)
     }
 
+    /// Call it at the end of a pipeline. A node that is stopping takes no other.
     pub(super) fn resume(&mut self) {
-        self.rejection = None;
+        self.rejection.take_if(|error| *error != RequestError::Stopping);
     }
 }
 

@@ -1,17 +1,17 @@
 //! Redis clients: one task for each connection.
 
 mod absolute_time;
+mod boundary;
 mod buffer;
 mod command_table;
+mod holding;
 mod info;
 mod large_replies;
 mod memory;
 mod own_commands;
-mod pipeline_end;
 mod read_ahead;
 mod reads;
 mod refusals;
-mod rejections;
 mod scripts;
 mod sentinel;
 mod socket;
@@ -29,9 +29,9 @@ use crate::server::clients::{Clients, RESERVED_HTTP_SLOTS};
 use crate::server::freezes::Freezes;
 use crate::server::pipeline::{Pipeline, now_or_never};
 use crate::server::presence::Presence;
+use crate::server::redis::holding::Queue;
 use crate::server::redis::large_replies::LargeReplies;
 use crate::server::redis::memory::{Memory, MemoryShare};
-use crate::server::redis::pipeline_end::PIECE_WAIT;
 use crate::server::redis::scripts::{Job, JobResult, Scripts};
 use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
@@ -40,6 +40,7 @@ use crate::server::redis::writes::Writes;
 use crate::server::requests::Requests;
 use crate::server::resp::{Command, Parser, write_reply};
 use crate::server::{DISCARD_TIMEOUT, Settings};
+use std::future::ready;
 use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -49,7 +50,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
-use tokio::task::coop::unconstrained;
+use tokio::task::coop::{consume_budget, unconstrained};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
@@ -192,16 +193,18 @@ pub(super) struct Connection {
     script_bytes: usize,
     /// The command or the protocol error behind all these, if it has to wait for their replies.
     held: Option<Result<Command, &'static str>>,
+    /// The commands behind that one, if they have waited for the end of their pipeline.
+    queue: Queue,
     subscriptions: Subscriptions,
     pipeline: Pipeline,
-    /// The pipeline whose end has not been seen yet, and whether one of its writes may have run: see [`pipeline_end`].
+    /// The pipeline whose end has not been seen yet, and whether one of its writes may have run: see [`boundary`].
     open_pipeline: Option<OpenPipeline>,
     has_written: bool,
     /// The unsent replies may include one to a write.
     owes_write_reply: bool,
-    /// Since the node began to stop, the input has run dry once: see [`rejections`].
-    has_rejected_all_input: bool,
-    rejection_pauses: rejections::Pauses,
+    /// The size of the unsent replies before the first rejection of this batch: see [`holding`].
+    first_rejection: Option<usize>,
+    has_server_stopped: bool,
     presence: Arc<Presence>,
     is_closing: bool,
     /// The size of the unsent replies before the first command that is refused by closing: see [`refusals`].
@@ -239,12 +242,13 @@ impl Connection {
             scripts: Vec::new(),
             script_bytes: 0,
             held: None,
+            queue: Queue::default(),
             subscriptions: Subscriptions::default(),
             open_pipeline: None,
             has_written: false,
             owes_write_reply: false,
-            has_rejected_all_input: false,
-            rejection_pauses: rejections::Pauses::default(),
+            first_rejection: None,
+            has_server_stopped: false,
             is_closing: false,
             replies_end: None,
             multi_reply: None,
@@ -288,6 +292,7 @@ impl Connection {
                 "UNKNOWN the connection is closed, because all clients hold more than {mib} MiB and this one the most"
             );
             write_reply(&Reply::Error(text), self.version, &mut socket.out);
+            socket.release_replies();
             let _ = now_or_never(socket.transfer(false));
         }
     }
@@ -299,24 +304,30 @@ impl Connection {
         stop: impl Future<Output = ()>,
     ) -> io::Result<()> {
         let mut stop = pin!(stop);
-        while !self.is_closing && (!socket.is_at_end || self.has_commands(socket) || socket.has_unsent()) {
+        loop {
+            let holds_commands = self.follow_pipeline(socket);
+            if self.is_closing || socket.is_at_end && !self.has_commands(socket) && !socket.has_unsent() {
+                break;
+            }
             self.owes_write_reply &= self.has_written || socket.has_unsent();
             let auth_left = self
                 .unauthenticated_since
                 .map(|since| AUTH_TIMEOUT.saturating_sub(since.elapsed()));
             let (unsent_max, input_max) = self.buffer_limits();
             let has_room = socket.out.len() < unsent_max;
-            let (has_work, is_subscribed) = (
-                has_room && self.has_commands(socket),
-                has_room && !self.subscriptions.is_empty(),
-            );
+            let has_work = if holds_commands {
+                !socket.input.is_empty()
+            } else {
+                has_room && self.has_commands(socket)
+            };
+            let is_subscribed = has_room && !self.subscriptions.is_empty();
             if is_subscribed {
                 (self.subscriptions).announce(&self.requests, &self.settings, self.version, &mut socket.out);
             }
             let is_full = !has_work && socket.input.len() >= input_max;
-            let awaits_piece = self.open_pipeline.is_some()
-                && !self.has_commands(socket)
-                && !self.parser.is_inside_command();
+            let awaits_input = holds_commands || !self.has_commands(socket);
+            let pipeline_timeout = awaits_input.then(|| socket.timeout()).flatten();
+            let stop_timeout = self.stop_timeout(socket);
             self.count_memory(socket, 0);
             tokio::select! {
                 biased;
@@ -324,9 +335,11 @@ impl Connection {
                     self.end_with("NOAUTH the password was not sent in time", &mut socket.out);
                 }
                 moved = socket.transfer(!has_work && !is_full) => moved?,
-                () = std::future::ready(()), if has_work => self.run_batch(socket).await,
-                () = &mut stop, if !self.has_written => self.is_closing = true,
-                () = sleep_for(awaits_piece.then_some(PIECE_WAIT)) => self.check_pipeline_end(socket, 0),
+                () = ready(()), if has_work && holds_commands => self.queue_commands(socket),
+                () = ready(()), if has_work => self.run_batch(socket).await,
+                () = &mut stop, if !self.has_server_stopped => self.has_server_stopped = true,
+                () = sleep_for(stop_timeout) => self.is_closing = true,
+                () = sleep_for(pipeline_timeout) => {}
                 () = sleep_for(is_subscribed.then_some(sentinel::POLL_INTERVAL)) => {}
                 () = sleep_for(is_full.then_some(STALL_TIMEOUT)) => {
                     let text = "ERR the pipeline is too long, and the commands from here on did not run: read the replies sooner";
@@ -334,7 +347,7 @@ impl Connection {
                 }
             }
         }
-        (self.parser, self.transaction, socket.input) = Default::default();
+        (self.parser, self.transaction, self.queue, socket.input) = Default::default();
         self.open_pipeline = None;
         self.count_memory(socket, 0);
         let mut stops = self.requests.stops().subscribe();
@@ -350,8 +363,12 @@ impl Connection {
         }
     }
 
-    const fn has_commands<S>(&self, socket: &Socket<S>) -> bool {
-        !socket.input.is_empty() || !self.reads.is_empty() || !self.scripts.is_empty() || self.held.is_some()
+    fn has_commands<S>(&self, socket: &Socket<S>) -> bool {
+        !socket.input.is_empty() || self.has_parsed_commands()
+    }
+
+    fn has_parsed_commands(&self) -> bool {
+        !self.reads.is_empty() || !self.scripts.is_empty() || self.held.is_some() || !self.queue.is_empty()
     }
 
     /// Returns the limits for unsent replies and for waiting commands.
@@ -366,6 +383,7 @@ impl Connection {
         let buffered = socket.input.len() + socket.out.len() + self.parser.memory_bytes();
         let buffered = buffered
             + self.script_bytes
+            + self.queue.memory_bytes
             + self
                 .held
                 .iter()
@@ -406,6 +424,7 @@ impl Connection {
                         break;
                     }
                 }
+                Ok(None) if self.queue.is_complete => break,
                 // Each batch waits for the disk, so take in what has arrived.
                 Ok(None) if (!self.writes.is_empty() || self.scripts.len() > 1) && socket.has_input() => {}
                 Ok(None) => break,
@@ -427,21 +446,30 @@ impl Connection {
         }
         self.shared.commands.fetch_add(count as u64, Ordering::Relaxed);
         self.count_memory(socket, self.reads.iter().map(Command::memory_bytes).sum());
-        self.end_rejections(socket).await;
+        if let Some(position) = self.first_rejection.take() {
+            socket.hold_replies_from(position);
+        }
+        // More of an open transaction is to come, so it is no single request.
+        (socket.boundary).handle_requests(outside_transactions + usize::from(self.transaction.is_open()));
         self.presence.forget_delay_if(|| {
             !self.has_commands(socket) && !self.parser.is_inside_command() && socket.reader.is_drained()
         });
-        self.check_pipeline_end(socket, outside_transactions);
         if count > 1 {
             // Commands such as `ECHO` never wait, so a long pipeline would keep this thread from other clients.
             yield_now().await;
         }
+        consume_budget().await;
     }
 
     fn next_command(&mut self, input: &mut Buffer) -> Result<Option<Command>, &'static str> {
-        if let Some(command) = self.held.take() {
-            return command.map(Some);
+        match self.held.take().or_else(|| self.queue.pop()) {
+            Some(command) => command.map(Some),
+            None if self.queue.is_complete => Ok(None),
+            None => self.parse(input),
         }
+    }
+
+    fn parse(&mut self, input: &mut Buffer) -> Result<Option<Command>, &'static str> {
         self.parser.next(input, self.unauthenticated_since.is_none())
     }
 

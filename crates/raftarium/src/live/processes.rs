@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// A node that does not stop within this time is killed, which loses no data.
-const STOP_TIMEOUT: Duration = Duration::from_secs(8);
+/// A node that does not stop within this time is killed, which loses no data. It may wait 25 s for a pipeline.
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// After all processes have ended, how often to check whether another program runs a node.
 const EXTERNAL_NODE_POLL_INTERVAL: Duration = Duration::from_secs(1);

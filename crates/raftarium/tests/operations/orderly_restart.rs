@@ -204,10 +204,22 @@ fn node_that_is_stopped_answers_a_pipeline_that_arrives_for_seconds_and_then_end
 
 #[test]
 #[cfg(target_os = "linux")]
-fn large_transactions_that_follow_each_other_get_no_error_at_a_stop_and_no_pipeline_is_cut() {
+fn second_signal_ends_a_node_that_waits_for_a_pipeline() {
+    let (mut cluster, mut stream) = slow_node("second-signal");
+    let increment = encode_resp("INCR x");
+    stream.write_all(&[&increment, &increment[..5]].concat()).unwrap();
+    stop_after_first_write(&cluster);
+    cluster.wait_for_log(&[1], "waits for the pipelines");
+    let node = Pid::from_child(cluster.running[0].as_ref().unwrap());
+    kill_process(node, Signal::TERM).unwrap();
+    assert_eq!(cluster.exit_status(1), Some(130));
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn transactions_or_pipelines_that_follow_each_other_get_no_error_at_a_stop_and_are_not_cut() {
     let set = format!("SET x {}", "v".repeat(8_000));
     for (commands, lines_each) in [(vec!["MULTI", &set, "EXEC"], 4), (vec!["INCR x"; 400], 400)] {
-        let is_pipeline = commands[0] != "MULTI";
         let (cluster, stream) = slow_node("stop-in-loop");
         let batch = Vec::from_iter(commands.into_iter().flat_map(encode_resp));
         let lines = thread::scope(|scope| {
@@ -221,17 +233,7 @@ fn large_transactions_that_follow_each_other_get_no_error_at_a_stop_and_no_pipel
             }
             lines
         });
-        // One pipeline meets the stop, and the next one shows that the client waits for its replies.
-        let mut errors = lines.iter().filter(|line| line.starts_with('-'));
-        assert!(
-            errors.clone().count() <= 2 * lines_each,
-            "{} errors",
-            errors.count()
-        );
-        assert_eq!(
-            errors.find(|error| !is_pipeline || !error.starts_with("-TRYAGAIN ")),
-            None
-        );
+        assert_eq!(lines.iter().find(|line| line.starts_with('-')), None);
         assert!(
             !lines.is_empty() && lines.len() % lines_each == 0,
             "{} lines",

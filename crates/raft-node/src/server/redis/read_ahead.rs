@@ -20,9 +20,9 @@ pub(super) const SHARED_BYTES_MAX: usize = 16 << 20;
 /// A client can always have one read of this size, however much the others have.
 const READ_BYTES: u16 = 16 << 10;
 /// A sender that has had to wait for this node fills its packets. After a smaller read, it holds nothing back.
-pub(super) const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
+const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
 /// How long such a sender may take for its next packet, once this node has made room.
-pub(super) const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
+const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
 
 /// The reading half of a client's stream.
 pub(super) struct ReadAhead(Arc<Mutex<State>>);
@@ -58,13 +58,9 @@ impl ReadAhead {
     }
 
     pub(super) fn is_drained(&self) -> bool {
-        self.waiting_bytes() == 0
-    }
-
-    pub(super) fn waiting_bytes(&self) -> usize {
         let mut state = lock(&self.0);
         state.fill();
-        state.ahead.len()
+        state.ahead.is_empty()
     }
 }
 

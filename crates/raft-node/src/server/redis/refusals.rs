@@ -17,6 +17,9 @@ impl Connection {
         self.has_written |= self.open_pipeline.is_some()
             && answer.as_ref().err().is_none_or(RequestError::is_outcome_unknown);
         answer.unwrap_or_else(|error| {
+            if self.pipeline.is_rejecting() {
+                self.first_rejection.get_or_insert(out.len());
+            }
             let is_dropped = error == RequestError::Abandoned;
             if is_dropped {
                 self.requests.dropped_writes().add_one();

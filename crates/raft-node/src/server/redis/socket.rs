@@ -3,33 +3,29 @@
 use crate::server::close;
 use crate::server::pipeline::now_or_never;
 use crate::server::redis::Buffer;
+use crate::server::redis::boundary::{Boundary, Overdue};
 use crate::server::redis::read_ahead::ReadAhead;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, WriteHalf};
 use tokio::sync::Semaphore;
+use tokio::task::coop::unconstrained;
 use tokio::time::{Instant, timeout};
 
 const READ_BYTES: usize = 16 << 10;
 /// How long a connection that is being closed waits for the client to read more of its last replies.
 const LAST_REPLIES_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The latest bytes that the client has sent at once.
-pub(super) struct Piece {
-    pub(super) bytes: usize,
-    pub(super) arrived: Instant,
-    /// The last read has filled the buffer, so the next one belongs to the same piece.
-    continues: bool,
-}
-
 pub(super) struct Socket<S> {
     pub(super) reader: ReadAhead,
     writer: WriteHalf<S>,
     received: Vec<u8>,
-    pub(super) piece: Piece,
+    pub(super) boundary: Boundary,
     pub(super) input: Buffer,
     pub(super) out: Buffer,
+    /// While replies are held: how many bytes of `out` come before them.
+    sendable_bytes: Option<usize>,
     /// The client will send no more.
     pub(super) is_at_end: bool,
     /// TLS may hold back a part of what was written.
@@ -46,13 +42,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
             reader: ReadAhead::new(reader, read_ahead_bytes),
             writer,
             received: Vec::with_capacity(READ_BYTES),
-            piece: Piece {
-                bytes: 0,
-                arrived: Instant::now(),
-                continues: false,
-            },
+            boundary: Boundary::default(),
             input: Buffer::default(),
             out: Buffer::default(),
+            sendable_bytes: None,
             is_at_end: false,
             needs_flush: false,
         }
@@ -62,17 +55,49 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
         self.needs_flush || !self.out.is_empty()
     }
 
+    /// Returns when the end of the pipeline, or a held reply, is due.
+    pub(super) fn timeout(&self) -> Option<Duration> {
+        (self.boundary).timeout(self.sendable_bytes == Some(0), Instant::now())
+    }
+
+    /// Holds back what follows this position in `out`, unless earlier replies are held.
+    pub(super) fn hold_replies_from(&mut self, position: usize) {
+        self.sendable_bytes.get_or_insert(position);
+    }
+
+    pub(super) const fn release_replies(&mut self) {
+        self.sendable_bytes = None;
+    }
+
+    pub(super) fn release_overdue_replies(&mut self) {
+        // Otherwise the client has yet to take earlier replies.
+        if self.sendable_bytes != Some(0) {
+            return;
+        }
+        match self.boundary.take_overdue(Instant::now()) {
+            Some(Overdue::All) => self.release_replies(),
+            Some(Overdue::One) => {
+                let mut lines = self.out.front().split_inclusive(|byte| *byte == b'\n');
+                self.sendable_bytes = lines.next().map(<[u8]>::len);
+            }
+            None => {}
+        }
+    }
+
     /// Waits until something is written or, if `reads` is set, read. It is safe to cancel.
     pub(super) async fn transfer(&mut self, reads: bool) -> io::Result<()> {
-        let writes = self.has_unsent();
+        let sendable = (self.sendable_bytes.unwrap_or(usize::MAX)).min(self.out.front().len());
+        let writes = self.needs_flush || sendable > 0;
         let write = async {
-            if self.out.is_empty() {
+            if sendable == 0 {
                 self.writer.flush().await?;
                 self.needs_flush = false;
                 return Ok(());
             }
-            let count = self.writer.write(self.out.front()).await?;
+            let count = self.writer.write(&self.out.front()[..sendable]).await?;
             self.out.consume(count);
+            self.sendable_bytes = self.sendable_bytes.map(|bytes| bytes - count);
+            self.boundary.handle_reply(Instant::now());
             self.needs_flush = true;
             if count == 0 {
                 Err(io::ErrorKind::WriteZero.into())
@@ -93,19 +118,18 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     }
 
     fn take_received(&mut self) {
-        let earlier = if self.piece.continues { self.piece.bytes } else { 0 };
-        self.piece = Piece {
-            bytes: earlier.saturating_add(self.received.len()),
-            arrived: Instant::now(),
-            continues: self.received.len() >= READ_BYTES,
-        };
+        if !self.received.is_empty() {
+            self.boundary.handle_arrival(self.received.len(), Instant::now());
+        }
         self.input.push(&self.received);
         self.received.clear();
     }
 
     /// Returns whether the client has sent more, without waiting.
     pub(super) fn has_input(&mut self) -> bool {
-        if self.input.is_empty() && now_or_never(self.reader.read_buf(&mut self.received)).is_some() {
+        // Tokio would otherwise interrupt a busy task, which looks as if nothing had arrived.
+        let read = unconstrained(self.reader.read_buf(&mut self.received));
+        if self.input.is_empty() && now_or_never(read).is_some() {
             self.take_received();
         }
         !self.input.is_empty()
@@ -114,6 +138,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     /// Sends the last replies. Discards what the client still sends, because it may not read until it has sent
     /// everything.
     pub(super) async fn send_rest(&mut self) -> io::Result<()> {
+        self.release_replies();
         while self.has_unsent() {
             let unsent = self.out.len();
             let send_some = async {

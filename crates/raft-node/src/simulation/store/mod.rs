@@ -33,6 +33,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use tokio::time::{Instant, sleep};
 
 type Cluster = crate::simulation::Cluster<Store>;
 
@@ -127,7 +128,7 @@ impl Workload for Store {
 
     async fn finish(cluster: &Cluster) {
         if cluster.workload.has_only_lifetimes {
-            return tokio::time::sleep(Duration::from_secs(5)).await;
+            return sleep(Duration::from_secs(5)).await;
         }
         checks::healthy_cluster(cluster).await;
         if cfg!(feature = "scripts") && cluster.random.percent(10) {
@@ -159,6 +160,27 @@ impl Workload for Store {
 }
 
 impl Cluster {
+    /// Stops a node as SIGTERM does. If it leads, it hands over to `successor`.
+    async fn shut_down(&self, id: NodeId, successor: NodeId) -> Option<()> {
+        let node = self.node(id)?;
+        let began = Instant::now();
+        if node.members().leader() == Some(id) {
+            node.transfer_leadership(successor).await.ok()?;
+            while node.members().leader().is_none_or(|leader| leader == id) {
+                sleep(Duration::from_millis(1)).await;
+            }
+        }
+        let handed_over = Instant::now();
+        while !node.finish_commands(handed_over.elapsed()) {
+            sleep(Duration::from_millis(1)).await;
+        }
+        node.kill();
+        let last_replies = self.server(id).running.as_ref()?.server.shut_down(began);
+        last_replies.await;
+        self.stop(id);
+        Some(())
+    }
+
     fn connect(&self, node: NodeId) -> Option<Connection> {
         self.node(node)
             .filter(|_| !self.network.state().asleep.contains_key(&node))?;

@@ -1,10 +1,15 @@
 //! Checks what a pipeline sees when it is slow, when the leader crashes, or when its own node stops.
 
+mod client;
+mod link;
+mod promises;
+mod sweep;
+
 use crate::kv::{KeyValue, Reply};
 use crate::simulation::random::Random;
 use crate::simulation::store::Cluster;
 use crate::simulation::store::given_up::send;
-use crate::simulation::store::lifetimes::run_quietly;
+use crate::simulation::store::lifetimes::{ask, run_quietly};
 use crate::simulation::store::uneven_clocks::roles;
 use raft::{Micros, NodeId};
 use std::cell::Cell;
@@ -17,8 +22,18 @@ use tokio::time::{Instant, sleep};
 
 type Replies = Lines<BufReader<ReadHalf<DuplexStream>>>;
 
+/// Opens a connection that holds so many bytes in each direction.
+fn connect_with_window(cluster: &Cluster, node: NodeId, bytes: usize) -> Option<DuplexStream> {
+    // All our transports keep the order of forwarded commands.
+    cluster.network.state().is_direct = true;
+    let mut server = cluster.server(node);
+    // The supervisor expects no long pipelines.
+    server.is_enabled = false;
+    Some(server.running.as_mut()?.server.connect_with_buffer(bytes))
+}
+
 fn connect(cluster: &Cluster, node: NodeId) -> Option<(Replies, WriteHalf<DuplexStream>)> {
-    let stream = (cluster.server(node).running.as_mut()?.server).connect_with_buffer(16 << 10);
+    let stream = connect_with_window(cluster, node, 16 << 10)?;
     let (reader, writer) = tokio::io::split(stream);
     Some((BufReader::new(reader).lines(), writer))
 }
@@ -31,10 +46,6 @@ async fn leader_and_successor(cluster: &Cluster) -> Option<(NodeId, NodeId)> {
         config.election_timeout_max = Micros::from_millis(140);
     });
     reconfigured.await.ok()?;
-    // All our transports keep the order of forwarded commands.
-    cluster.network.state().is_direct = true;
-    // The supervisor expects no long pipelines.
-    cluster.server(successor).is_enabled = false;
     Some((leader, successor))
 }
 
@@ -42,7 +53,7 @@ async fn leader_and_successor(cluster: &Cluster) -> Option<(NodeId, NodeId)> {
 fn no_write_of_a_pipeline_runs_behind_one_that_the_crash_of_the_leader_has_lost() {
     const WRITES: usize = 6_000;
     let unknown = Rc::new(Cell::new(0));
-    for seed in 0..2 * sweep::cases(23) {
+    for seed in 0..2 * ::sweep::cases(23) {
         let unknown = unknown.clone();
         run_quietly(async move |cluster| {
             let random = Random::new(seed);
@@ -116,28 +127,98 @@ fn busy_connection_works_again_soon_after_the_crash_of_the_leader() {
     }
 }
 
+/// Runs a pipeline that counts to 30, begins a stop, and sends that pipeline again. The node cannot tell that it is another.
+async fn pipeline_at_a_stop(cluster: &Cluster) -> Option<(Replies, WriteHalf<DuplexStream>)> {
+    let [_, follower, _] = roles(cluster)?;
+    let (mut replies, mut writer) = connect(cluster, follower)?;
+    let pipeline = format!("SET y {}\r\n", "v".repeat(7_000)) + &"INCR x\r\n".repeat(30);
+    writer.write_all(pipeline.as_bytes()).await.unwrap();
+    while replies.next_line().await.unwrap()? != ":30" {}
+    cluster.node(follower)?.open_pipelines().refuse_new();
+    writer.write_all(pipeline.as_bytes()).await.unwrap();
+    Some((replies, writer))
+}
+
+async fn counter(cluster: &Cluster) -> Option<Reply> {
+    ask(cluster, cluster.leader()?.id().0, "GET x").await
+}
+
 /// A client with a short timeout would repeat writes whose replies are held back.
 #[test]
 fn node_that_is_stopping_sends_replies_as_soon_as_their_writes_are_committed() {
     run_quietly(async |cluster| {
+        let (mut replies, mut writer) = pipeline_at_a_stop(cluster).await?;
+        let sent = Instant::now();
+        while counter(cluster).await? == Reply::Bytes(b"30".into()) {
+            assert!(sent.elapsed() < Duration::from_secs(1));
+        }
+        let committed = Instant::now();
+        while replies.next_line().await.unwrap()? != ":60" {}
+        assert!(committed.elapsed() < Duration::from_millis(100));
+        writer.write_all(b"INCR x\r\n").await.unwrap();
+        assert_eq!(replies.next_line().await.unwrap(), None);
+        Some(())
+    });
+}
+
+/// node-redis leaves a tenth of a second after the sentinels have named another node.
+#[test]
+fn commands_that_wait_at_a_stop_do_not_run_after_their_client_has_left() {
+    run_quietly(async |cluster| {
+        let (mut replies, mut writer) = pipeline_at_a_stop(cluster).await?;
+        sleep(Duration::from_millis(100)).await;
+        writer.shutdown().await.unwrap();
+        assert_eq!(replies.next_line().await.unwrap(), None);
+        sleep(Duration::from_secs(1)).await;
+        assert_eq!(counter(cluster).await?, Reply::Bytes(b"30".into()));
+        Some(())
+    });
+}
+
+#[test]
+fn stop_waits_25_seconds_for_a_pipeline_that_keeps_arriving_and_not_for_one_that_has_stalled() {
+    for (keeps_sending, seconds) in [(true, 25), (false, 1)] {
+        run_quietly(async move |cluster| {
+            let [leader, follower, _] = roles(cluster)?;
+            let (_replies, mut writer) = connect(cluster, follower)?;
+            writer.write_all(b"INCR x\r\nSET y ").await.unwrap();
+            let send = async {
+                while keeps_sending && writer.write_all(b"v").await.is_ok() {
+                    sleep(Duration::from_secs(1)).await;
+                }
+            };
+            let stop = async {
+                sleep(Duration::from_secs(60)).await;
+                let signal = Instant::now();
+                cluster.shut_down(follower, leader).await?;
+                Some(signal.elapsed())
+            };
+            let ((), took) = tokio::join!(send, stop);
+            assert_eq!(took?.as_secs(), seconds);
+            Some(())
+        });
+    }
+}
+
+#[test]
+fn no_write_of_a_pipeline_runs_behind_one_that_a_paused_node_has_refused() {
+    run_quietly(async |cluster| {
         let [_, follower, _] = roles(cluster)?;
         let (mut replies, mut writer) = connect(cluster, follower)?;
-        let pipeline = "INCR x\r\n".repeat(30) + &format!("SET y {}\r\n", "v".repeat(7_000));
-        let stop = Instant::now();
-        while stop.elapsed() < Duration::from_millis(1_400) {
-            let sent = Instant::now();
-            writer.write_all(pipeline.as_bytes()).await.unwrap();
-            for _ in 0..30 {
-                assert!(replies.next_line().await.unwrap()?.starts_with(':'));
-            }
-            assert_eq!(replies.next_line().await.unwrap()?, "+OK");
-            assert!(
-                sent.elapsed() < Duration::from_millis(100),
-                "{:?}",
-                sent.elapsed()
+        let piece = "INCR x\r\n".repeat(800);
+        cluster.node(follower)?.pause().await.ok()?;
+        writer.write_all(piece.as_bytes()).await.unwrap();
+        sleep(Duration::from_millis(10)).await;
+        cluster.node(follower)?.resume().await.ok()?;
+        writer.write_all(piece.as_bytes()).await.unwrap();
+        for _ in 0..1_600 {
+            assert_eq!(
+                replies.next_line().await.unwrap()?,
+                "-TRYAGAIN the node is paused"
             );
-            cluster.node(follower)?.open_pipelines().refuse_new();
         }
+        writer.write_all(b"INCR x\r\n").await.unwrap();
+        assert_eq!(replies.next_line().await.unwrap()?, ":1");
         Some(())
     });
 }

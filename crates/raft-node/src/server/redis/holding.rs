@@ -1,0 +1,117 @@
+//! Holds replies or commands back until [`super::boundary`] has found the end of their pipeline.
+//!
+//! - While the rest of a pipeline is rejected, its errors wait. What arrives after them may be a retry, which must run.
+//! - While the node stops, the commands wait, and run once the pipeline is whole. The reply to a write that has run never
+//!   waits, because a client with a short timeout would repeat that write.
+
+use crate::RequestError;
+use crate::server::redis::Connection;
+use crate::server::redis::boundary::Position;
+use crate::server::redis::socket::Socket;
+use crate::server::resp::Command;
+use std::collections::VecDeque;
+use std::time::Duration;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::time::Instant;
+
+/// The commands that are held, and perhaps a protocol error behind them.
+#[derive(Default)]
+pub(super) struct Queue {
+    commands: VecDeque<Result<Command, &'static str>>,
+    pub(super) memory_bytes: usize,
+    /// The pipeline has no further command, so other input waits until it is answered.
+    pub(super) is_complete: bool,
+}
+
+impl Queue {
+    pub(super) fn is_empty(&self) -> bool {
+        self.commands.is_empty()
+    }
+
+    pub(super) fn pop(&mut self) -> Option<Result<Command, &'static str>> {
+        let command = self.commands.pop_front()?;
+        self.memory_bytes -= command.as_ref().map_or(0, Command::memory_bytes);
+        Some(command)
+    }
+}
+
+impl Connection {
+    /// Call it before each write. It fails if that would be the first of its pipeline, and the node is stopping.
+    pub(super) fn begin_pipeline(&mut self) -> Result<(), RequestError> {
+        self.owes_write_reply = true;
+        if self.open_pipeline.is_none() {
+            self.open_pipeline = self.requests.node().open_pipelines().begin();
+        }
+        self.open_pipeline
+            .as_ref()
+            .map(drop)
+            .ok_or(RequestError::Stopping)
+    }
+
+    /// Returns when the connection must close, if the server has stopped.
+    pub(super) fn stop_timeout<S>(&self, socket: &Socket<S>) -> Option<Duration> {
+        if !self.has_server_stopped {
+            None
+        } else if self.has_written {
+            socket.boundary.stall_timeout(Instant::now())
+        } else {
+            Some(Duration::ZERO)
+        }
+    }
+
+    fn holds_commands(&self) -> bool {
+        self.has_written
+            && self.requests.node().open_pipelines().refuses_new()
+            && !self.queue.is_complete
+            && !self.pipeline.is_rejecting()
+            && !self.has_server_stopped
+            && self.shared.memory.bytes() < self.settings.redis_memory_bytes / 2
+    }
+
+    pub(super) fn queue_commands<S>(&mut self, socket: &mut Socket<S>) {
+        while !self.queue.is_complete
+            && let Some(command) = self.parse(&mut socket.input).transpose()
+        {
+            socket.boundary.handle_requests(1);
+            self.queue.is_complete = command.is_err();
+            self.queue.memory_bytes += command.as_ref().map_or(0, Command::memory_bytes);
+            self.queue.commands.push_back(command);
+        }
+    }
+
+    /// Looks for the end of the pipeline, and lets go of what has waited for it. Returns whether commands must wait.
+    pub(super) fn follow_pipeline(
+        &mut self,
+        socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>,
+    ) -> bool {
+        let holds_commands = self.holds_commands();
+        if holds_commands && socket.is_at_end {
+            // The client repeats these commands at another node.
+            self.is_closing = true;
+            return false;
+        }
+        let has_seen_all = holds_commands || !self.has_parsed_commands();
+        if has_seen_all && socket.boundary.is_open() && !socket.has_input() {
+            let position = if self.parser.is_inside_command() {
+                Position::InsideCommand
+            } else {
+                Position::BetweenCommands
+            };
+            self.queue.is_complete |=
+                socket.boundary.handle_pause(position, Instant::now()) || socket.is_at_end;
+        }
+        let holds_commands = holds_commands && !self.queue.is_complete;
+        if self.queue.is_complete && !self.has_parsed_commands() {
+            self.queue = Queue::default();
+            self.open_pipeline = None;
+            self.has_written = false;
+            self.pipeline.resume();
+            socket.release_replies();
+        }
+        if socket.out.len() >= self.buffer_limits().0 {
+            socket.release_replies();
+        }
+        socket.release_overdue_replies();
+        holds_commands
+    }
+}
