@@ -24,7 +24,7 @@ pub(super) const TIERS: [(&str, &[Stage]); 4] = [
     ("only with --all", LONG_TIER),
 ];
 
-pub(super) const LAST_RELEASE: &str = "b1d6788c";
+pub(super) const LAST_RELEASE: &str = "9b642f60";
 
 const RUSTFMT: Prerequisite = Component("fmt", "rustfmt");
 const CLIPPY: Prerequisite = Component("clippy", "clippy");
