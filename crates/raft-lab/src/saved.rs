@@ -1,18 +1,21 @@
-//! The user's branches, current instant and recent runs as text, which the browser stores until the next
-//! visit.
+//! The user's lab as text, which the browser stores until the next visit.
 //!
 //! The text contains the branches as recordings. Invalid text is ignored.
+
+mod words;
 
 use crate::history::branches::{Branch, BranchId, Branches, Kind, RestoredBranch};
 use crate::history::moments::{Moment, on_one_line};
 use crate::parts::Parts;
 use crate::playback::clock::Speed;
-use raft_narration::conditions::variant::{Variant, without_choice};
-use raft_sim::{Action, EventId, Instant, Observed, Recording, Run, Stamp};
+use raft_narration::conditions::variant::Variant;
+use raft_sim::{EventId, Instant, Observed, Recording, Run, Stamp};
 use std::cmp::Reverse;
 
 /// Name and version of the format.
-const FORMAT_TAG: &str = "raftarium-1";
+pub(crate) const FORMAT_TAG: &str = "raftarium-2";
+/// It does not say who has named a branch, so each name counts as the user's.
+pub(crate) const FORMAT_1_TAG: &str = "raftarium-1";
 /// The last line, if the user has chosen pre-vote or check-quorum.
 const KEEPS_RULES: &str = "\nkeeps-rules";
 /// Begins the line before it, which names the preferred variant.
@@ -23,14 +26,12 @@ pub(crate) const KEEPS_FAILING: &str = "\nkeeps-failing";
 const MOMENT: &str = "m ";
 /// The same for the title of its moments.
 const TITLE: &str = "t ";
+/// The line after a branch whose name is that of a scene or a lesson.
+const NAMED_BY_PAGE: &str = "p ";
 /// Begins the line of the user's note, which follows the branches.
 const NOTE: &str = "n ";
 /// Maximum total length of all saved recordings, in characters.
 pub(crate) const SAVED_CHARS_MAX: usize = 1 << 20;
-/// Maximum number of recent runs.
-const RECENT_RUNS_MAX: usize = 10;
-/// Maximum length of a recording in the list of recent runs, in characters.
-const RECENT_CHARS_MAX: usize = 64 << 10;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SavedRun {
@@ -58,8 +59,8 @@ pub struct SavedRun {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SavedBranch {
     pub kind: Kind,
-    /// Name chosen by the user.
     pub custom_name: Option<String>,
+    is_named_by_user: bool,
     /// Index of the parent branch, and the point where this branch split off.
     pub parent: Option<(usize, Stamp)>,
     pub recording: Recording,
@@ -67,8 +68,8 @@ pub struct SavedBranch {
     title: String,
 }
 
-/// Writes the lab as text: the current branch, and as many of the most recently shown others as fit. Returns `None` if
-/// the current branch is too long, or if it comes from a real cluster.
+/// Writes the lab as text: the current branch, and those with the user's words, and as many of the most recently shown others
+/// as fit. Returns `None` if one of the first two kinds is too long, or if the current branch comes from a real cluster.
 pub(crate) fn write(
     Parts {
         history, playback, ..
@@ -79,15 +80,20 @@ pub(crate) fn write(
     let (current, speed) = (history.branches().current(), playback.speed());
     let playing = playback.playing() || playback.waits_for_reader();
     let mut branches = Vec::from_iter(history.branches().all());
-    branches.sort_by_key(|branch| Reverse((branch.id == current, branch.used(), branch.id)));
+    branches
+        .sort_by_key(|branch| Reverse((branch.id == current, branch.has_words(), branch.used(), branch.id)));
     let mut left = SAVED_CHARS_MAX;
     let mut chosen: Vec<(&Branch, String)> = Vec::new();
     for branch in branches {
         let run = Some(branch.run().unwrap_or(history.run())).filter(|run| !run.cluster().is_real());
         let encoded = run.map(|run| run.recording().to_letters());
-        if let Some(encoded) = encoded.filter(|encoded| encoded.len() <= left) {
-            left -= encoded.len();
-            chosen.push((branch, encoded));
+        match encoded {
+            Some(encoded) if encoded.len() <= left => {
+                left -= encoded.len();
+                chosen.push((branch, encoded));
+            }
+            Some(_) if branch.has_words() => return None,
+            _ => {}
         }
     }
     chosen.sort_by_cached_key(|(branch, _)| u64::from(branch.id.0));
@@ -111,6 +117,9 @@ pub(crate) fn write(
         );
         let name = branch.custom_name.as_deref().unwrap_or_default();
         text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
+        if branch.custom_name.is_some() && !branch.is_named_by_user {
+            text.extend(["\n", NAMED_BY_PAGE]);
+        }
         if !branch.title.is_empty() {
             text.extend(["\n", TITLE, &branch.title]);
         }
@@ -154,6 +163,7 @@ impl SavedRun {
             restored.push(RestoredBranch {
                 kind: branch.kind,
                 custom_name: branch.custom_name,
+                is_named_by_user: branch.is_named_by_user,
                 parent,
                 moments: branch.moments,
                 title: branch.title,
@@ -179,7 +189,7 @@ impl SavedRun {
         };
         let mut lines = text.lines();
         let mut head = lines.next()?.splitn(8, ' ');
-        if text.len() > 2 * SAVED_CHARS_MAX || head.next()? != FORMAT_TAG {
+        if text.len() > 2 * SAVED_CHARS_MAX || ![FORMAT_TAG, FORMAT_1_TAG].contains(&head.next()?) {
             return None;
         }
         let started_at = head.next()?.parse().ok()?;
@@ -198,6 +208,7 @@ impl SavedRun {
             match line.split_at_checked(NOTE.len())? {
                 (NOTE, text) => note = on_one_line(text),
                 (MOMENT, rest) => branches.last_mut()?.moments.push(moment(rest)?),
+                (NAMED_BY_PAGE, "") => branches.last_mut()?.is_named_by_user = false,
                 (TITLE, title) => title.clone_into(&mut branches.last_mut()?.title),
                 _ if branches.len() == 2 * crate::history::branches::BRANCHES_MAX => break,
                 _ => branches.push(branch(line)?),
@@ -249,6 +260,7 @@ fn branch(line: &str) -> Option<SavedBranch> {
     let custom_name = parts.next().filter(|name| !name.is_empty()).map(str::to_owned);
     Some(SavedBranch {
         kind,
+        is_named_by_user: custom_name.is_some(),
         custom_name,
         parent,
         recording,
@@ -264,84 +276,6 @@ fn moment(line: &str) -> Option<Moment> {
         at: Instant(parts.next()?.parse().ok()?),
         says: Some(on_one_line(parts.next()?)).filter(|says| !says.is_empty())?,
     })
-}
-
-/// An entry in the list of recent runs.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Recent {
-    /// When the run was started or opened, in milliseconds since 1970.
-    pub started_at: u64,
-    pub seed: u64,
-    /// Initial number of nodes.
-    pub nodes: u32,
-    pub actions: usize,
-    /// The recording as text.
-    encoded: String,
-}
-
-impl Recent {
-    /// Creates an entry. Returns `None` if the recording is too long.
-    pub fn of(recording: &Recording, started_at: u64) -> Option<Self> {
-        let encoded = recording.to_letters();
-        (encoded.len() <= RECENT_CHARS_MAX).then_some(Self {
-            started_at,
-            seed: recording.seed,
-            nodes: recording.settings.nodes,
-            actions: without_choice(&recording.actions).count(),
-            encoded,
-        })
-    }
-
-    pub fn is_figure_2_only(&self) -> bool {
-        let has_choice = |run: Recording| run.actions.iter().any(|done| done.action == Action::Figure2Only);
-        self.recording().is_some_and(has_choice)
-    }
-
-    /// Parses the recording. Returns `None` if it is invalid.
-    pub fn recording(&self) -> Option<Recording> {
-        Recording::from_letters(&self.encoded).ok()
-    }
-}
-
-/// Parses the list of recent runs, latest first. Invalid lines are skipped.
-pub(crate) fn read_recent(text: &str) -> Vec<Recent> {
-    let line = |line: &str| {
-        let mut parts = line.split(' ');
-        Some(Recent {
-            started_at: parts.next()?.parse().ok()?,
-            seed: u64::from_str_radix(parts.next()?, 16).ok()?,
-            nodes: parts.next()?.parse().ok()?,
-            actions: parts.next()?.parse().ok()?,
-            encoded: parts
-                .next()
-                .filter(|encoded| encoded.len() <= RECENT_CHARS_MAX)?
-                .to_owned(),
-        })
-    };
-    text.lines().filter_map(line).take(RECENT_RUNS_MAX).collect()
-}
-
-pub(crate) fn write_recent(list: &[Recent]) -> String {
-    let mut text = String::new();
-    for run in list {
-        let Recent {
-            started_at,
-            seed,
-            nodes,
-            actions,
-            encoded,
-        } = run;
-        text.push_str(&format!("{started_at} {seed:x} {nodes} {actions} {encoded}\n"));
-    }
-    text
-}
-
-/// Adds a run at the start of the list. Removes the older entry of the same run, and all entries beyond
-/// `RECENT_RUNS_MAX`.
-pub fn remember(list: &mut Vec<Recent>, run: Recent) {
-    list.retain(|other| other.started_at != run.started_at);
-    list.insert(0, run);
-    list.truncate(RECENT_RUNS_MAX);
 }
 
 #[cfg(test)]
@@ -451,20 +385,5 @@ mod tests {
         let mut lab = fresh();
         lab.act(Action::MendAll);
         assert!(lab.history().is_worth_keeping());
-    }
-
-    #[test]
-    fn recent_runs_are_the_last_ten_without_duplicates() {
-        let recording = lab().recording();
-        let mut list = Vec::new();
-        for started_at in [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 12, 5] {
-            remember(&mut list, Recent::of(&recording, started_at).unwrap());
-        }
-        let started_at: Vec<u64> = list.iter().map(|run| run.started_at).collect();
-        assert_eq!(started_at, [5, 12, 11, 10, 9, 8, 7, 6, 4, 3]);
-        let back = read_recent(&write_recent(&list));
-        assert_eq!(back, list);
-        assert_eq!(back[0].recording().unwrap(), recording);
-        assert_eq!(read_recent("nonsense\n1 2 3\n\n"), []);
     }
 }

@@ -29,9 +29,10 @@ impl App {
         match msg {
             Msg::Window(event) => Reply::render_if(self.handle_window(event)),
             Msg::Timer(timer) => {
-                let had = (self.visit.runs.is_loading(), self.visit.lab.notice().is_some());
+                let was_loading = self.visit.runs.is_loading();
+                let notice = self.visit.lab.notice().cloned();
                 self.visit.wake(timer);
-                Reply::render_if(had != (false, self.visit.lab.notice().is_some()))
+                Reply::render_if(was_loading || notice.as_ref() != self.visit.lab.notice())
             }
             Msg::File(file, text) => {
                 self.visit.take_file(file, text.as_deref());

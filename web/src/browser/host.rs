@@ -31,6 +31,10 @@ impl Host for Browser {
         storage::write(key, value)
     }
 
+    fn keys(&self) -> Vec<String> {
+        storage::keys()
+    }
+
     fn read_of_tab(&self, key: &str) -> Option<String> {
         storage::read_of_tab(key)
     }

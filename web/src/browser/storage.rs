@@ -55,6 +55,14 @@ pub(crate) fn write(name: &str, value: Option<&str>) -> bool {
     done.is_ok()
 }
 
+pub(crate) fn keys() -> Vec<String> {
+    let Some(storage) = local() else { return Vec::new() };
+    let indices = 0..storage.length().unwrap_or(0);
+    indices
+        .filter_map(|index| storage.key(index).ok().flatten())
+        .collect()
+}
+
 pub(crate) fn read_of_tab(name: &str) -> Option<String> {
     local().and(session())?.get_item(name).ok()?
 }
@@ -65,6 +73,16 @@ pub(crate) fn write_of_tab(name: &str, value: &str) {
         let _ = storage.remove_item(name);
         let _ = storage.set_item(name, value);
     }
+}
+
+/// Returns what this tab has stored with [`write_own`], or else what another has stored last.
+fn read_own(name: &str) -> Option<String> {
+    (read_of_tab(name).or_else(|| read(name))).filter(|value| !value.is_empty())
+}
+
+fn write_own(name: &str, value: Option<&str>) {
+    write_of_tab(name, value.unwrap_or_default());
+    write(name, value);
 }
 
 /// Returns the chosen theme, `light` or `dark`, or `None` for the system's theme.
@@ -84,20 +102,20 @@ pub fn save_language(language: &str) {
 
 /// Returns the rule that was being typed.
 pub fn rule_draft() -> Option<String> {
-    read(RULE_DRAFT_KEY)
+    read_own(RULE_DRAFT_KEY)
 }
 
 pub fn save_rule_draft(draft: Option<&str>) {
-    write(RULE_DRAFT_KEY, draft);
+    write_own(RULE_DRAFT_KEY, draft);
 }
 
 /// Returns the latest bet on an edit, with its verdict.
 pub fn trial() -> Option<String> {
-    read(TRIAL_KEY)
+    read_own(TRIAL_KEY)
 }
 
 pub fn save_trial(trial: Option<&str>) {
-    write(TRIAL_KEY, trial);
+    write_own(TRIAL_KEY, trial);
 }
 
 pub fn save_speed(speed: &str) {
@@ -159,7 +177,5 @@ pub fn save_list_position(pixels: i32) {
 
 /// Returns `true` if no earlier visit has left a key, or if storage is unavailable.
 pub fn is_new() -> bool {
-    let Some(storage) = local() else { return true };
-    let mut keys = (0..storage.length().unwrap_or(0)).filter_map(|index| storage.key(index).ok().flatten());
-    !keys.any(|key| key.starts_with(KEY_PREFIX))
+    !keys().iter().any(|key| key.starts_with(KEY_PREFIX))
 }

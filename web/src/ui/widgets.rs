@@ -115,7 +115,8 @@ pub struct TextFieldProps {
     /// Returns what to say below the field about its text, while the user types.
     #[prop_or_default]
     pub remark: Option<Callback<String, Option<String>>>,
-    /// Called when the user presses Enter or leaves the field.
+    /// Called after each key, so that a reload loses nothing. A blank text is reported only when the user presses Enter or
+    /// leaves the field, because it deletes something.
     pub onchange: Callback<String>,
 }
 
@@ -127,10 +128,18 @@ pub fn TextField(props: &TextFieldProps) -> Html {
         .remark
         .as_ref()
         .map(|remark| remark.emit(draft.shown.clone()));
+    let onchange = props.onchange.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let text = input(&event).map(|input| input.value());
+        draft.oninput.emit(event);
+        if let Some(text) = text.filter(|text| !text.trim().is_empty()) {
+            onchange.emit(text);
+        }
+    });
     html! { <>
         <input class="field" type="text" data-field={props.name} value={draft.shown} aria-label={props.label.clone()}
                placeholder={props.placeholder.clone()} maxlength={props.max_length.map(|max| max.to_string())}
-               oninput={draft.oninput} onchange={draft.commit.reform(|_: Event| ())} />
+               {oninput} onchange={draft.commit.reform(|_: Event| ())} />
         if let Some(remark) = remark { <p class="field-remark" role="status">{ for remark }</p> }
     </> }
 }

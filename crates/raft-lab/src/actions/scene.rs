@@ -38,9 +38,9 @@ impl ShownScene {
         history.branches().current() == self.run
     }
 
-    /// Returns `true` if the scene is shown and the user has neither acted nor kept a moment in it.
+    /// Returns `true` if the scene is shown and the user has neither acted nor written anything in it.
     fn is_untouched(&self, history: &History) -> bool {
-        self.is_current(history) && history.run().actions().len() == self.actions && !history.has_moments()
+        self.is_current(history) && history.run().actions().len() == self.actions && !history.has_words()
     }
 
     /// Deletes the branch of the scene. It cannot be restored, but the user can play the scene again.

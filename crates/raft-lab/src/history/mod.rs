@@ -7,7 +7,7 @@ pub mod moments;
 pub(crate) mod set_aside;
 pub mod walk;
 
-use crate::history::branches::Branches;
+use crate::history::branches::{Branch, Branches};
 use crate::history::compare::Compare;
 use raft_narration::conditions::variant::{Variant, without_choice};
 use raft_narration::conditions::{self, default_run};
@@ -98,9 +98,9 @@ impl History {
         self.note = Note { text, is_own: false };
     }
 
-    /// Returns `true` if the user has written a note or kept a moment.
+    /// Returns `true` if the user has written a note, kept a moment or named a branch.
     pub(crate) fn is_annotated(&self) -> bool {
-        self.note.is_own || self.has_moments()
+        self.note.is_own || self.branches.all().iter().any(Branch::has_words)
     }
 
     pub fn now(&self) -> Instant {

@@ -4,6 +4,7 @@
 mod tests;
 
 use crate::history::History;
+use crate::history::branches::Branch;
 use raft_lessons::{Caption, Chapter, Lesson};
 use raft_narration::i18n::{self, Text};
 use raft_sim::link::Link;
@@ -71,8 +72,9 @@ impl History {
         (self.branches.get(self.branches.current())).map_or(&[], |branch| &branch.moments)
     }
 
-    pub(crate) fn has_moments(&self) -> bool {
-        !self.moments().is_empty()
+    /// Returns `true` if the user has named the current branch, or kept a moment in it.
+    pub(crate) fn has_words(&self) -> bool {
+        (self.branches.get(self.branches.current())).is_some_and(Branch::has_words)
     }
 
     /// Returns `true` if another moment can be kept.

@@ -66,7 +66,7 @@ impl Opening {
         if is_in_sight && !self.is_intro {
             self.is_intro = true;
             self.script = OpeningScript::of_stored(history.run());
-        } else if is_in_sight && (history.has_moments() || !self.script.has_missed_its_turn(history.run())) {
+        } else if is_in_sight && (history.has_words() || !self.script.has_missed_its_turn(history.run())) {
             self.script.newcomer = true;
         } else {
             history.keeps_rules = false;

@@ -7,6 +7,8 @@ pub trait Host {
     fn read(&self, key: &str) -> Option<String>;
     /// Stores a value; `None` removes it. Returns `true` on success.
     fn write(&self, key: &str, value: Option<&str>) -> bool;
+    /// Returns all keys of that storage, also those of other pages.
+    fn keys(&self) -> Vec<String>;
     /// Reads from the storage that ends with this tab.
     fn read_of_tab(&self, key: &str) -> Option<String>;
     /// If the value cannot be stored, the key has none afterwards.

@@ -9,6 +9,7 @@ mod entries;
 pub mod host;
 pub mod layout;
 mod open;
+pub mod recent;
 pub mod route;
 pub mod runs;
 pub mod share;
@@ -46,7 +47,7 @@ pub const SPEED_KEY: &str = "raftarium.speed";
 const TOUR_KEY: &str = "raftarium.tour";
 /// With the name of a chapter whose last step the visitor has reached.
 const FINISHED_KEY_PREFIX: &str = "raftarium.finished.";
-/// The last table of *Logs*, on one line.
+/// The last table that was typed in *Logs*, on one line. Each tab has the last that it has shown under the same key.
 const LOGS_KEY: &str = "raftarium.logs";
 /// With the name of a challenge: the fewest moves that have solved it.
 const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
@@ -100,7 +101,7 @@ impl Visit {
             lesson: None,
             autoplay: start.embed.as_ref().map(|embed| embed.autoplay),
             has_looked: false,
-            of_file: None,
+            of_source: None,
             loading: None,
             loaded: None,
             host: Rc::clone(&host),
@@ -187,7 +188,8 @@ impl Visit {
             Timer::Save => {
                 self.runs.autosave.is_scheduled = false;
                 if !self.runs.is_starting {
-                    self.runs.autosave.save(&mut self.lab);
+                    self.runs.autosave.save(&self.lab);
+                    self.runs.autosave.report_failure(&mut self.lab);
                 }
             }
             Timer::RestoreSucceeded => _ = self.host.write(CRASH_MARK_KEY, None),
@@ -200,7 +202,11 @@ impl Visit {
     }
 
     /// Call it when the tab is hidden or suspended. Its timers may then rest for long, so its mark would look like a crash.
+    /// A phone may also end it without notice.
     pub fn hide(&self) {
+        if self.runs.autosave.is_scheduled && !self.runs.is_starting {
+            self.runs.autosave.save(&self.lab);
+        }
         if self.host.read(CRASH_MARK_KEY).is_some_and(|mark| mark != "1") {
             self.host.write(CRASH_MARK_KEY, None);
         }
@@ -210,7 +216,7 @@ impl Visit {
     pub fn leave(&self) {
         self.host.write(CRASH_MARK_KEY, None);
         if !self.runs.is_starting {
-            self.runs.autosave.write(&self.lab);
+            self.runs.autosave.save(&self.lab);
         }
     }
 
@@ -291,6 +297,7 @@ impl Visit {
 
     /// Brings the address, the browser's history and the storage up to date. Must be called after each change.
     pub fn follow(&mut self) {
+        self.runs.autosave.report_failure(&mut self.lab);
         let (lab, layout) = (&mut self.lab, &mut self.layout);
         if !lab.is_in_lesson() && !default_run::is_of(lab.cluster()) {
             lab.end_opening();
@@ -334,7 +341,12 @@ impl Visit {
                             .write(&format!("{FINISHED_KEY_PREFIX}{}", step.lesson), Some("yes"));
                     }
                 }
-                Some(Place::Logs(logs)) => _ = self.host.write(LOGS_KEY, Some(&logs.rows)),
+                Some(Place::Logs(logs)) => {
+                    self.host.write_of_tab(LOGS_KEY, &logs.rows);
+                    if (self.lab.modes().logs()).is_some_and(|open| matches!(open.reading(), Some(Ok(_)))) {
+                        self.host.write(LOGS_KEY, Some(&logs.rows));
+                    }
+                }
                 _ => {}
             }
         }

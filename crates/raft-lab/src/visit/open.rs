@@ -10,6 +10,7 @@ use crate::narration::notices::{Notice, Offer};
 use crate::saved::KEEPS_FAILING;
 use crate::visit::host::File;
 use crate::visit::layout::{FullPage, Overlay, Panel};
+use crate::visit::recent;
 use crate::visit::route::Route;
 use crate::visit::runs::Loaded;
 use crate::visit::start::shown;
@@ -125,7 +126,7 @@ impl Visit {
     /// Opens a saved file in the lab, with its note and its step.
     pub fn open_saved(&mut self, saved: Saved) {
         self.runs.unlink(&mut self.lab);
-        self.runs.of_file = Some((saved.note, saved.shows_step));
+        self.runs.of_source = Some((saved.note, saved.shows_step));
         self.open_run(saved.recording, saved.event);
     }
 
@@ -135,19 +136,19 @@ impl Visit {
         self.open(route);
     }
 
-    /// Opens the recent run with this start time.
+    /// Replaces the lab with the recent one that has this start time.
     pub fn open_recent(&mut self, started_at: u64) {
-        let recent = self
-            .runs
-            .autosave
-            .recent()
-            .into_iter()
-            .find(|run| run.started_at == started_at);
         self.layout.overlay = None;
-        match recent.and_then(|run| run.recording()) {
-            Some(recording) => self.open_run(recording, None),
-            None => self.lab.show_error(texts::SAVED_UNREADABLE),
-        }
+        let Some(chosen) = recent::get(started_at, &*self.host) else {
+            return self.lab.show_error(texts::SAVED_UNREADABLE);
+        };
+        self.runs.replace_in_lab(&mut self.lab, |_| {});
+        self.runs.cancel(&mut self.lab);
+        // Saving the lab may have updated the chosen one, or dropped it.
+        let chosen = recent::get(started_at, &*self.host).unwrap_or(chosen);
+        self.runs.autosave.choose(chosen, self.lab.speed());
+        self.runs.restore(&mut self.lab);
+        self.open(Route::default());
     }
 
     /// Stops loading a run.
@@ -331,9 +332,8 @@ impl Visit {
                 }
             }
             Place::Logs(logs) => {
-                let last = self
-                    .host
-                    .read(LOGS_KEY)
+                let last = (self.host.read_of_tab(LOGS_KEY))
+                    .or_else(|| self.host.read(LOGS_KEY))
                     .and_then(|rows| Table::from_address(&rows).ok());
                 let last = last.or_else(|| Table::parse(FIGURE_7).ok())?;
                 self.runs.replace(&mut self.lab, |lab| lab.begin_logs(logs, last));
@@ -489,7 +489,7 @@ impl Visit {
         let is_return = self.return_to_run(run);
         self.runs.unlink(&mut self.lab);
         if !self.is_starting() {
-            self.runs.autosave.save(&mut self.lab);
+            self.runs.autosave.save(&self.lab);
         }
         let branch = self.lab.branches().current();
         self.lab.show_opening();
@@ -523,12 +523,14 @@ impl Visit {
             self.runs.lesson = Some(lesson.text);
         }
         let has_run = self.lab.history().has_run_of(&recording);
-        if !(has_run && self.lab.history().note.is_own) {
-            let note = Link::note_in(link).unwrap_or_default();
-            self.lab.change(|parts, _| parts.history.show_opened_note(note));
-        }
+        let keeps_note = has_run && self.lab.history().note.is_own;
+        let note = (!keeps_note).then(|| Link::note_in(link).unwrap_or_default());
         if !has_run || self.is_starting() && !is_return {
+            self.runs.of_source = note.map(|note| (note, false));
             return self.runs.open(recording, event, &mut self.lab);
+        }
+        if let Some(note) = note {
+            self.lab.change(|parts, _| parts.history.show_opened_note(note));
         }
         self.lab.end_opening();
         if let Some(event) = event.filter(|_| !is_return) {

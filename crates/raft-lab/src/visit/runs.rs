@@ -40,8 +40,8 @@ pub struct Runs {
     pub(super) autoplay: Option<bool>,
     /// `true` from a look at a lesson's step until its run has entered the lab, or is dropped.
     pub(super) has_looked: bool,
-    /// The note and the step of the file that is being loaded.
-    pub(super) of_file: Option<(String, bool)>,
+    /// The note of the file or the link that is being loaded, and whether to show its step.
+    pub(super) of_source: Option<(String, bool)>,
     pub(super) loading: Option<Box<Loading>>,
     pub(super) loaded: Option<Loaded>,
     pub(super) host: Rc<dyn Host>,
@@ -84,10 +84,10 @@ impl Runs {
 
     /// Must be called when the user has changed the note or the moments. Keeping a moment takes a lesson's step into the lab.
     pub fn annotated(&mut self, lab: &mut Lab) {
-        match self.has_looked {
-            true => self.changed(lab),
-            false => self.autosave.changed(lab),
+        if self.has_looked {
+            self.changed(lab);
         }
+        self.autosave.edited(lab);
     }
 
     pub(super) fn unlink(&mut self, lab: &mut Lab) {
@@ -149,7 +149,7 @@ impl Runs {
         }
     }
 
-    /// Begins to load the lab of the last visit, if there is one.
+    /// Begins to load the lab of the last visit or the chosen recent one, if there is one.
     pub(super) fn restore(&mut self, lab: &mut Lab) {
         if let Some((recording, event)) = self.autosave.begin_restore() {
             self.load(recording, event, lab);
@@ -200,7 +200,12 @@ impl Runs {
                     let error = lab.notice().filter(|notice| notice.is_error).cloned();
                     self.autosave.restore(*last, *run, lab);
                     lab.set_notice(error);
-                    self.loaded = Some(Loaded::LastVisit);
+                    if self.is_starting {
+                        self.loaded = Some(Loaded::LastVisit);
+                    } else {
+                        self.loaded = Some(Loaded::Recording);
+                        self.autosave.changed(lab);
+                    }
                 }
                 None => self.show(*run, *recorded, lab),
             },
@@ -218,13 +223,11 @@ impl Runs {
         lab: &mut Lab,
     ) {
         let cause = difference.as_ref().map(|difference| difference.cause);
-        // They belong to the new run, so they must outlast the change.
+        // It belongs to the new run, so it must outlast the change.
         let link = self.link.take();
-        let note = lab.history().note.clone();
         self.replace(lab, |lab| {
             lab.show_opened_run(run, cause == Some(DifferenceCause::OtherVersion));
         });
-        lab.change(|parts, _| parts.history.note = note);
         (self.link, self.loaded) = (link, Some(Loaded::Recording));
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {
             let offers = lab.notice().map_or(&[][..], |notice| notice.offers);
@@ -241,7 +244,7 @@ impl Runs {
             lab.notify(texts::solves_challenge(&title, moves, challenge.par));
         }
         self.show_linked_step(lab);
-        if let Some((note, shows_step)) = self.of_file.take() {
+        if let Some((note, shows_step)) = self.of_source.take() {
             lab.change(|parts, _| parts.history.show_opened_note(note));
             if shows_step {
                 lab.show_step();
@@ -260,13 +263,15 @@ impl Runs {
     /// Stops loading, and continues with the current run. A saved run stays in the browser: the next visit opens it,
     /// unless the user works in another one.
     pub(super) fn cancel(&mut self, lab: &mut Lab) {
-        (self.loading, self.of_file, self.autosave.last) = (None, None, None);
+        (self.loading, self.of_source, self.autosave.last) = (None, None, None);
         self.unlink(lab);
     }
 
     fn fail(&mut self, error: &str, lab: &mut Lab) {
-        if self.autosave.last.is_some() {
-            self.autosave.delete_last();
+        if self.autosave.last.take().is_some() {
+            if self.is_starting {
+                self.autosave.delete_last();
+            }
             return lab.show_error(texts::SAVED_UNREADABLE);
         }
         self.cancel(lab);

@@ -2,6 +2,7 @@
 
 mod browser;
 mod damage;
+mod kept;
 mod walk;
 
 use super::layout::Overlay;

@@ -111,6 +111,10 @@ pub(super) const NOT_SAVED: Text = Text::new(
     "This browser cannot store your run. Save it as a file before you leave.",
     "Dieser Browser kann deinen Lauf nicht speichern. Sichere ihn als Datei, bevor du gehst.",
 );
+pub(super) const WORDS_NOT_SAVED: Text = Text::new(
+    "This browser has no room for what you have written. Delete some recent runs, or save it under Share.",
+    "Dieser Browser hat keinen Platz für das, was du geschrieben hast. Lösche einige der letzten Läufe, oder sichere es unter \u{201e}Teilen\u{201c}.",
+);
 pub(super) const NO_ENTROPY: Text = Text::new(
     "This browser has no source of random numbers, so the seed was kept.",
     "Dieser Browser liefert keine Zufallszahlen, deshalb bleibt der Seed gleich.",

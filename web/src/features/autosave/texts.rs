@@ -4,8 +4,8 @@ use crate::i18n::Text;
 use raft_sim::say;
 
 pub const RECENT_HELP: Text = Text::new(
-    "The last runs that you started or opened. They are stored only in this browser.",
-    "Die letzten Läufe, die du begonnen oder geöffnet hast. Sie sind nur in diesem Browser gespeichert.",
+    "The last runs that you started or opened, with their branches. Those in which you have written something stay until you delete them. They are stored only in this browser.",
+    "Die letzten Läufe, die du begonnen oder geöffnet hast, mit ihren Zweigen. Läufe, in die du etwas geschrieben hast, bleiben, bis du sie löschst. Sie sind nur in diesem Browser gespeichert.",
 );
 pub const RECENT_NONE: Text = Text::new("None yet.", "Noch keine.");
 pub const RECENT_OPEN: Text = Text::new("Open", "Öffnen");
@@ -13,8 +13,8 @@ pub const RECENT_FORGET: Text = Text::new("Delete", "Löschen");
 pub const RECENT_FORGET_ALL: Text = Text::new("Delete all", "Alle löschen");
 
 /// Button label for screen readers.
-pub fn recent_button(verb: &str, date: &str) -> String {
-    format!("{verb}: {date}")
+pub fn recent_button(verb: &str, run: &str) -> String {
+    format!("{verb}: {run}")
 }
 
 pub fn recent_run(seed: u64, nodes: u32, actions: usize) -> String {

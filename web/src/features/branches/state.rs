@@ -81,10 +81,11 @@ impl Comparison {
             }
             Msg::Rename(id, name) => {
                 lab.change(|parts, _| parts.history.rename_branch(id, &name));
-                runs.autosave.changed(lab);
+                runs.autosave.edited(lab);
             }
             Msg::Delete(id) => {
                 lab.delete_branch(id);
+                runs.autosave.edited(lab);
                 return Request::RunChanged.into();
             }
             Msg::Compare(id) => {

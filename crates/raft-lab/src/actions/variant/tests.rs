@@ -9,8 +9,9 @@ use crate::command::Command;
 use crate::modes::given::is_at_table;
 use crate::modes::rewritten::Rewritten;
 use crate::playback::clock::Speed;
-use crate::saved::{Recent, SavedRun};
+use crate::saved::SavedRun;
 use crate::scenes::Scene;
+use crate::visit::recent::Recent;
 use raft_narration::conditions::default_run;
 use raft_narration::strip::Strip;
 use raft_sim::edits::{Expression, RuleName};
@@ -191,7 +192,10 @@ fn choice_is_no_action() {
         Speed::AUTO,
     );
     assert!(!lab.history().has_acted() && lab.history().is_idle() && lab.facts().at_start);
-    assert_eq!(Recent::of(&lab.recording(), 0).unwrap().actions, 0);
+    assert_eq!(
+        Recent::of(&SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap(), false).actions,
+        0
+    );
     assert_eq!(
         lab.caption().says,
         Lab::new(Settings::plain(), 7, Speed::AUTO)

@@ -26,8 +26,9 @@ pub enum Kind {
 pub struct Branch {
     pub id: BranchId,
     pub kind: Kind,
-    /// Name chosen by the user.
+    /// Name chosen by the user, or that of a scene or a lesson.
     pub custom_name: Option<String>,
+    pub(crate) is_named_by_user: bool,
     /// Parent branch, and the point where this branch split off.
     pub parent: Option<(BranchId, Stamp)>,
     /// In order of time.
@@ -52,6 +53,11 @@ impl Branch {
         })
     }
 
+    /// Returns `true` if the user has named it, or kept a moment in it.
+    pub(crate) const fn has_words(&self) -> bool {
+        self.is_named_by_user || !self.moments.is_empty()
+    }
+
     pub const fn used(&self) -> u64 {
         self.used
     }
@@ -66,6 +72,7 @@ impl Branch {
 pub(crate) struct RestoredBranch {
     pub(crate) kind: Kind,
     pub(crate) custom_name: Option<String>,
+    pub(crate) is_named_by_user: bool,
     pub(crate) parent: Option<(BranchId, Stamp)>,
     pub(crate) moments: Vec<Moment>,
     pub(crate) title: String,
@@ -168,6 +175,7 @@ impl Branches {
             id,
             kind,
             custom_name: None,
+            is_named_by_user: false,
             parent,
             moments: Vec::new(),
             title: (parent.and_then(|(parent, _)| self.get(parent)))
@@ -252,7 +260,7 @@ impl Branches {
         self.aside.append(&mut self.all);
         let id = self.add(Kind::Run(number), None);
         self.previous = None;
-        self.rename(id, name);
+        self.rename(id, name, false);
     }
 
     /// Restores the branches that were set aside.
@@ -290,6 +298,7 @@ impl Branches {
         let (current, number) = (self.current, runs.max().unwrap_or(0) + 1);
         if let Some(branch) = self.get_mut(current) {
             (branch.kind, branch.custom_name, branch.parent) = (Kind::Run(number), None, None);
+            branch.is_named_by_user = false;
             branch.moments.clear();
             branch.title.clear();
         }
@@ -394,9 +403,10 @@ impl Branches {
     }
 
     /// Renames a branch. An empty name restores the default one.
-    pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
+    pub(crate) fn rename(&mut self, id: BranchId, name: &str, is_by_user: bool) {
         let name = sanitize_name(name);
         if let Some(branch) = self.get_mut(id) {
+            branch.is_named_by_user = is_by_user && !name.is_empty();
             branch.custom_name = Some(name).filter(|name| !name.is_empty());
         }
     }
@@ -433,6 +443,7 @@ impl Branches {
             let oldest = self.others().min_by_key(|branch| {
                 (
                     !branch.moments.is_empty(),
+                    branch.is_named_by_user,
                     branch.custom_name.is_some(),
                     branch.used,
                 )
@@ -453,6 +464,7 @@ impl Branches {
         for RestoredBranch {
             kind,
             custom_name,
+            is_named_by_user,
             parent,
             moments,
             title,
@@ -467,6 +479,7 @@ impl Branches {
                 branch.custom_name = custom_name
                     .map(|name| sanitize_name(&name))
                     .filter(|name| !name.is_empty());
+                branch.is_named_by_user = is_named_by_user && branch.custom_name.is_some();
                 branch.title = sanitize_name(&title);
                 (branch.moments, branch.run) = (moments, run.map(Box::new));
             }

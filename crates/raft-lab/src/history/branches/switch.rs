@@ -60,7 +60,7 @@ impl History {
     pub(crate) fn is_idle(&self) -> bool {
         let mut actions = without_choice(self.run.actions());
         let has_begun =
-            !self.run.timeline().reigns.is_empty() || self.cluster().is_real() || self.has_moments();
+            !self.run.timeline().reigns.is_empty() || self.cluster().is_real() || self.has_words();
         !has_begun && actions.all(|done| sets_conditions(&done.action) || starts_writing(&done.action))
     }
 
@@ -98,11 +98,11 @@ impl History {
 
     /// Renames a branch. An empty name restores the default one.
     pub fn rename_branch(&mut self, id: BranchId, name: &str) {
-        self.branches.rename(id, name);
+        self.branches.rename(id, name, true);
     }
 
     pub(crate) fn rename_current(&mut self, name: &str) {
-        self.branches.rename(self.branches.current(), name);
+        self.branches.rename(self.branches.current(), name, false);
     }
 
     pub(crate) const fn branches_mut(&mut self) -> &mut Branches {

@@ -19,9 +19,17 @@ enum Task {
     GoBack,
 }
 
+/// What all tabs share.
+#[derive(Default)]
+struct Storage {
+    values: BTreeMap<String, String>,
+    /// The most bytes that all values may have together.
+    quota: Option<usize>,
+}
+
 #[derive(Default)]
 struct State {
-    storage: BTreeMap<String, String>,
+    storage: Rc<RefCell<Storage>>,
     tab_storage: BTreeMap<String, String>,
     query: String,
     is_return: bool,
@@ -45,14 +53,24 @@ impl Browser {
 
 impl Host for Browser {
     fn read(&self, key: &str) -> Option<String> {
-        self.0.borrow().storage.get(key).cloned()
+        self.0.borrow().storage.borrow().values.get(key).cloned()
     }
 
     fn write(&self, key: &str, value: Option<&str>) -> bool {
-        let storage = &mut self.0.borrow_mut().storage;
-        storage.remove(key);
-        storage.extend(value.map(|value| (key.to_owned(), value.to_owned())));
+        let state = self.0.borrow();
+        let Storage { values, quota } = &mut *state.storage.borrow_mut();
+        let others = values.iter().filter(|(other, _)| *other != key);
+        let used: usize = others.map(|(_, value)| value.len()).sum();
+        if value.is_some_and(|value| quota.is_some_and(|quota| used + value.len() > quota)) {
+            return false;
+        }
+        values.remove(key);
+        values.extend(value.map(|value| (key.to_owned(), value.to_owned())));
         true
+    }
+
+    fn keys(&self) -> Vec<String> {
+        self.0.borrow().storage.borrow().values.keys().cloned().collect()
     }
 
     fn read_of_tab(&self, key: &str) -> Option<String> {
@@ -65,7 +83,7 @@ impl Host for Browser {
     }
 
     fn is_first_visit(&self) -> bool {
-        self.0.borrow().storage.is_empty()
+        self.0.borrow().storage.borrow().values.is_empty()
     }
 
     fn is_return(&self) -> bool {
@@ -158,9 +176,14 @@ impl Tab {
 
     /// Loads the page while this tab is still open, or after the browser has ended it without notice.
     pub(super) fn another(&self) -> Self {
+        self.another_at("", "")
+    }
+
+    pub(super) fn another_at(&self, query: &str, fragment: &str) -> Self {
         let browser = Rc::new(Browser(RefCell::new(State {
-            storage: self.browser.0.borrow().storage.clone(),
-            entries: vec![Default::default()],
+            storage: Rc::clone(&self.browser.0.borrow().storage),
+            query: query.to_owned(),
+            entries: vec![(fragment.to_owned(), None)],
             now: self.browser.unix_millis(),
             ..State::default()
         })));
@@ -174,11 +197,18 @@ impl Tab {
 
     /// Reloads the page. Just before it loads, `other` has written to the storage that they share.
     pub(super) fn reload_after(&mut self, other: &Self) {
-        other.visit.leave();
         self.load_again(|state| {
-            state.storage.clone_from(&other.browser.0.borrow().storage);
+            other.visit.leave();
             state.is_return = true;
         });
+    }
+
+    pub(super) fn set_quota(&self, bytes: Option<usize>) {
+        self.browser.0.borrow().storage.borrow_mut().quota = bytes;
+    }
+
+    pub(super) fn now(&self) -> u64 {
+        self.browser.unix_millis()
     }
 
     /// Lets time pass in which the page does nothing.

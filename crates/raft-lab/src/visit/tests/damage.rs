@@ -4,7 +4,7 @@ use crate::Lab;
 use crate::modes::place::{LogsPlace, Place, Question, Watched};
 use crate::modes::proof::Proof;
 use crate::playback::clock::Speed;
-use crate::saved::{Recent, SavedRun, read_recent, write_recent};
+use crate::saved::SavedRun;
 use crate::visit::route::Route;
 use crate::visit::start::Start;
 use raft_lessons::LessonLink;
@@ -72,15 +72,16 @@ fn any_saved_lab_is_read_back_and_damage_causes_no_panic() {
             lab.act(Action::Stop {
                 node: NodeId(rng.u32(1..=5)),
             });
-            lab.change(|parts, _| parts.history.rename_current(&any_text(rng)));
+            let current = lab.branches().current();
+            lab.change(|parts, _| match rng.bool() {
+                true => parts.history.rename_current(&any_text(rng)),
+                false => parts.history.rename_branch(current, &any_text(rng)),
+            });
         }
         let text = lab.to_saved(5, "?a b").unwrap();
         assert_eq!(restored(&text).as_ref(), Some(&text));
-        let recent = Vec::from_iter(Recent::of(&lab.recording(), rng.u64(..)));
-        assert_eq!(read_recent(&write_recent(&recent)), recent);
         for _ in 0..20 {
             restored(&sweep::damaged_text(rng, &text));
-            read_recent(&sweep::damaged_text(rng, &write_recent(&recent)));
         }
     });
 }
