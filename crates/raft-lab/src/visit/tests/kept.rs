@@ -72,7 +72,7 @@ fn write_lecture(tab: &mut Tab, name: &str) -> Texts {
         keep_moment(visit, &format!("{TYPED} first of {name}"));
         keep_moment(visit, &format!("{TYPED} second of {name}"));
         edit(visit, |history| {
-            history.set_lesson_title(&format!("{TYPED} {name}"))
+            history.set_lesson_title(&format!("{TYPED} {name}"));
         });
         visit.lab.advance_to(Instant(visit.lab.end().0 + 500_000));
         visit.lab.seek(Instant(visit.lab.end().0 - 100_000));
@@ -154,7 +154,7 @@ fn type_text(visit: &mut Visit, text: &str, rng: &mut Rng) {
         1 => edit(visit, |history| history.set_lesson_title(text)),
         2 => edit(visit, |history| history.set_moment_text(0, text)),
         3 => edit(visit, |history| {
-            history.rename_branch(history.branches().current(), text)
+            history.rename_branch(history.branches().current(), text);
         }),
         _ => keep_moment(visit, text),
     }
