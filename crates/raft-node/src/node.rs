@@ -491,6 +491,7 @@ impl<M: StateMachine> Node<M> {
             && let Some(next) = successor(&status)
             && self.transfer_leadership(next).wait_for(TRANSFER_TIMEOUT).is_ok()
         {
+            self.0.open_pipelines.note_handover();
             let (notices, started) = (self.watch(), Clock::now());
             while let Ok(notice) = notices.recv_timeout(TRANSFER_TIMEOUT.saturating_sub(started.elapsed())) {
                 // The successor may need this node's vote.

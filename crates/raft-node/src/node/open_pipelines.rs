@@ -7,6 +7,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 pub(crate) struct OpenPipelines {
     count: AtomicUsize,
     refuses_new: AtomicBool,
+    /// The node has given up its leadership in order to stop.
+    has_handed_over: AtomicBool,
 }
 
 /// A pipeline that has begun. It ends on drop.
@@ -30,6 +32,15 @@ impl OpenPipelines {
 
     pub(crate) fn refuse_new(&self) {
         self.refuses_new.store(true, SeqCst);
+    }
+
+    #[cfg(feature = "server")]
+    pub(crate) fn has_handed_over(&self) -> bool {
+        self.has_handed_over.load(SeqCst)
+    }
+
+    pub(crate) fn note_handover(&self) {
+        self.has_handed_over.store(true, SeqCst);
     }
 
     pub(super) fn is_empty(&self) -> bool {

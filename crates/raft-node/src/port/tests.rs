@@ -1,3 +1,5 @@
+//! Tests which ports open without encryption.
+
 use crate::port::Port;
 use crate::server::{ServeError, Settings};
 #[cfg(feature = "grpc")]

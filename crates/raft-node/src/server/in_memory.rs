@@ -1,5 +1,7 @@
 //! A server without sockets or threads of its own, for the simulation.
 
+pub(crate) use crate::server::redis::PartialRecord;
+
 use crate::Node;
 use crate::kv::KeyValue;
 use crate::server::redis::{Connection, Shared};
@@ -43,14 +45,19 @@ impl InMemoryServer {
 
     /// Opens a connection to the Redis port.
     pub(crate) fn connect(&mut self) -> DuplexStream {
-        self.connect_with_buffer(4_096)
+        self.connect_with(4_096, PartialRecord::default())
     }
 
-    pub(crate) fn connect_with_buffer(&mut self, bytes: usize) -> DuplexStream {
+    pub(crate) fn connect_with(
+        &mut self,
+        buffer_bytes: usize,
+        partial_record: PartialRecord,
+    ) -> DuplexStream {
         while self.tasks.try_join_next().is_some() {}
-        let (client, server) = tokio::io::duplex(bytes);
+        let (client, server) = tokio::io::duplex(buffer_bytes);
         let connection = Connection::run(
             server,
+            partial_record,
             self.requests.clone(),
             self.settings.clone(),
             self.shared.clone(),

@@ -11,6 +11,7 @@ mod memory;
 mod own_commands;
 mod read_ahead;
 mod reads;
+mod records;
 mod refusals;
 mod scripts;
 mod sentinel;
@@ -21,6 +22,7 @@ mod transaction;
 mod writes;
 
 pub(super) use buffer::Buffer;
+pub(crate) use records::PartialRecord;
 
 use crate::RequestError;
 use crate::kv::{Reply, Spec, find, is_one_of};
@@ -32,6 +34,7 @@ use crate::server::presence::Presence;
 use crate::server::redis::holding::Queue;
 use crate::server::redis::large_replies::LargeReplies;
 use crate::server::redis::memory::{Memory, MemoryShare};
+use crate::server::redis::records::Records;
 use crate::server::redis::scripts::{Job, JobResult, Scripts};
 use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
@@ -100,16 +103,7 @@ pub(super) async fn serve(
                 let _ = stream.set_nodelay(true);
                 let (requests, settings, shared) = (requests.clone(), settings.clone(), shared.clone());
                 tokio::spawn(async move {
-                    let run = async {
-                        match &settings.tls {
-                            Some(tls) => {
-                                let stream = tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS_REPLY).await?;
-                                Connection::run(stream, requests, settings, shared).await
-                            }
-                            None => Connection::run(stream, requests, settings, shared).await,
-                        }
-                    };
-                    if let Err(error) = run.await {
+                    if let Err(error) = serve_client(stream, requests, settings, shared).await {
                         log::debug!("the Redis client {from} is gone: {error}");
                     }
                     drop(slot);
@@ -121,6 +115,26 @@ pub(super) async fn serve(
             }
         }
     }
+}
+
+async fn serve_client(
+    stream: TcpStream,
+    requests: Requests,
+    settings: Arc<Settings>,
+    shared: Arc<Shared>,
+) -> io::Result<()> {
+    let partial = PartialRecord::default();
+    let Some(tls) = &settings.tls else {
+        return Connection::run(stream, partial, requests, settings, shared).await;
+    };
+    let follow_records = |stream: TcpStream| {
+        let (reader, writer) = stream.into_split();
+        tokio::io::join(Records::new(reader, partial.clone()), writer)
+    };
+    let stream = tls
+        .accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS_REPLY, follow_records)
+        .await?;
+    Connection::run(stream, partial, requests, settings, shared).await
 }
 
 async fn wait_for_stop(stops: &mut watch::Receiver<bool>) {
@@ -257,11 +271,12 @@ impl Connection {
 
     pub(super) async fn run(
         stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+        partial_record: PartialRecord,
         requests: Requests,
         settings: Arc<Settings>,
         shared: Arc<Shared>,
     ) -> io::Result<()> {
-        let mut socket = Socket::new(stream, shared.read_ahead_bytes.clone());
+        let mut socket = Socket::new(stream, partial_record, shared.read_ahead_bytes.clone());
         let mut stops = requests.stops().subscribe();
         let mut connection = Self::new(&socket, requests, settings, shared);
         let evicted = connection.share.evicted.clone();
@@ -327,7 +342,7 @@ impl Connection {
             let is_full = !has_work && socket.input.len() >= input_max;
             let awaits_input = holds_commands || !self.has_commands(socket);
             let pipeline_timeout = awaits_input.then(|| socket.timeout()).flatten();
-            let stop_timeout = self.stop_timeout(socket);
+            let stall_timeout = self.has_server_stopped.then(|| socket.stall_timeout());
             self.count_memory(socket, 0);
             tokio::select! {
                 biased;
@@ -335,10 +350,11 @@ impl Connection {
                     self.end_with("NOAUTH the password was not sent in time", &mut socket.out);
                 }
                 moved = socket.transfer(!has_work && !is_full) => moved?,
-                () = ready(()), if has_work && holds_commands => self.queue_commands(socket),
+                () = ready(()), if has_work && holds_commands => self.queue_commands(&mut socket.input),
                 () = ready(()), if has_work => self.run_batch(socket).await,
                 () = &mut stop, if !self.has_server_stopped => self.has_server_stopped = true,
-                () = sleep_for(stop_timeout) => self.is_closing = true,
+                () = ready(()), if self.has_server_stopped && !self.has_written => self.is_closing = true,
+                () = sleep_for(stall_timeout) => return Err(io::ErrorKind::TimedOut.into()),
                 () = sleep_for(pipeline_timeout) => {}
                 () = sleep_for(is_subscribed.then_some(sentinel::POLL_INTERVAL)) => {}
                 () = sleep_for(is_full.then_some(STALL_TIMEOUT)) => {
@@ -402,7 +418,6 @@ impl Connection {
 
     async fn run_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
         let (mut count, mut bytes) = (0, 0);
-        let mut outside_transactions = 0;
         self.pipeline.begin_batch();
         self.multi_reply = None;
         self.answer_reads(&mut socket.out).await;
@@ -416,7 +431,6 @@ impl Connection {
             match self.next_command(&mut socket.input) {
                 Ok(Some(command)) => {
                     (count, bytes) = (count + 1, bytes + command.memory_bytes());
-                    outside_transactions += usize::from(!self.transaction.is_open());
                     self.count_memory(socket, bytes);
                     self.handle(command, count == 1, &mut socket.out).await;
                     if self.held.is_some() {
@@ -449,8 +463,6 @@ impl Connection {
         if let Some(position) = self.first_rejection.take() {
             socket.hold_replies_from(position);
         }
-        // More of an open transaction is to come, so it is no single request.
-        (socket.boundary).handle_requests(outside_transactions + usize::from(self.transaction.is_open()));
         self.presence.forget_delay_if(|| {
             !self.has_commands(socket) && !self.parser.is_inside_command() && socket.reader.is_drained()
         });

@@ -9,7 +9,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
@@ -43,13 +43,15 @@ impl Certificate {
         Ok(Self(Arc::new(config)))
     }
 
-    /// Runs the handshake with a new client. A client that does not use TLS is sent `refusal`.
-    pub(super) async fn accept(
+    /// Runs the handshake with a new client. A client that does not use TLS is sent `refusal`. TLS runs on
+    /// what `wrap` makes of the stream.
+    pub(super) async fn accept<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         mut stream: TcpStream,
         timeout: Duration,
         refusal: &[u8],
-    ) -> io::Result<TlsStream<TcpStream>> {
+        wrap: impl FnOnce(TcpStream) -> S,
+    ) -> io::Result<TlsStream<S>> {
         let handshake = async {
             let mut first = [0];
             if stream.peek(&mut first).await? == 1 && first != [TLS_HANDSHAKE] {
@@ -57,7 +59,7 @@ impl Certificate {
                 close(stream).await?;
                 return Err(io::Error::other("it does not use TLS"));
             }
-            TlsAcceptor::from(self.0.clone()).accept(stream).await
+            TlsAcceptor::from(self.0.clone()).accept(wrap(stream)).await
         };
         tokio::time::timeout(timeout, handshake).await?
     }

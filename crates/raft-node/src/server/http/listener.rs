@@ -83,7 +83,9 @@ impl Connection {
     async fn start(&self, mut stream: TcpStream) -> io::Result<()> {
         let timeout = self.settings.http_timeout;
         if let Some(certificate) = &self.settings.tls {
-            let stream = certificate.accept(stream, timeout, NEEDS_TLS_REPLY).await?;
+            let stream = certificate
+                .accept(stream, timeout, NEEDS_TLS_REPLY, |stream| stream)
+                .await?;
             return self.run(stream).await;
         }
         let mut first = [0];

@@ -6,8 +6,8 @@
 //! | client | pauses | its pipeline ends |
 //! |---|---|---|
 //! | waits for its replies | for as long as it gets none | after [`SILENCE`] |
-//! | sends a little at a time | after less than a packet, or after its only request | at once |
-//! | sends steadily | between commands, longer than inside them | after [`STEADY_TIME`] of that |
+//! | sends a little at a time | after less than a packet | at once |
+//! | sends steadily | between commands, longer than inside them | after [`STEADY_TIME`] of that, without a reply |
 //! | fills its link | anywhere, until the next packet | when it falls silent |
 //!
 //! Workers that share a connection fall silent only if their replies stay away: [`super::holding`] sees to that.
@@ -18,7 +18,7 @@ use tokio::time::Instant;
 /// A client on a busy machine may take almost this long for the next piece of its pipeline.
 const SILENCE: Duration = Duration::from_millis(250);
 /// A client that has more to send fills its packets.
-const PACKET_BYTES_MIN: usize = 1 << 10;
+pub(super) const PACKET_BYTES_MIN: usize = 1 << 10;
 /// What TCP puts into a packet on Ethernet, with and without timestamps. Such a packet ends between commands by chance.
 const FULL_PACKET_BYTES: [usize; 2] = [1_448, 1_460];
 /// Bytes that follow others sooner are the rest of what the client has sent at once.
@@ -26,8 +26,6 @@ const PAUSE_MIN: Duration = Duration::from_millis(2);
 const STEADY_TIME: Duration = Duration::from_secs(1);
 /// A pause vouches for this multiple of its length. So no single one that is shorter than [`SILENCE`] ends a pipeline.
 const PAUSE_WEIGHT: u32 = 4;
-/// A client that is silent for this long inside a command has probably gone, without closing its connection.
-const STALL: Duration = Duration::from_secs(10);
 /// After five silent seconds, redis-py repeats a whole pipeline and tells nobody.
 const REPLY_WAIT_MAX: Duration = Duration::from_millis(4_300);
 
@@ -50,8 +48,6 @@ pub(super) enum Overdue {
 pub(super) struct Boundary(Option<OpenPipeline>);
 
 struct OpenPipeline {
-    /// A transaction counts as one.
-    requests: usize,
     burst: Burst,
     last_arrival: Instant,
     /// Where the node has run out of input, since the last arrival.
@@ -65,6 +61,7 @@ struct OpenPipeline {
 
 /// What has arrived since the client last paused between commands.
 struct Burst {
+    /// Or the time of the last reply, if that is later.
     began: Instant,
     bytes: usize,
     /// The longest pause in it, which shows the pace of the link.
@@ -90,7 +87,6 @@ impl Burst {
 impl OpenPipeline {
     const fn new(now: Instant) -> Self {
         Self {
-            requests: 0,
             burst: Burst::new(now, true),
             last_arrival: now,
             paused_at: None,
@@ -116,9 +112,8 @@ impl OpenPipeline {
 
     fn ends_between_commands(&self, now: Instant) -> bool {
         let is_small = self.burst.follows_pause && self.burst.bytes < PACKET_BYTES_MIN;
-        let is_single = self.requests == 1 && !self.burst.is_full_packets();
         let is_silent = now.duration_since(self.last_arrival) >= SILENCE;
-        is_silent || is_small || is_single || self.steady_time >= STEADY_TIME
+        is_silent || is_small || self.steady_time >= STEADY_TIME
     }
 }
 
@@ -137,15 +132,12 @@ impl Boundary {
         open.last_arrival = now;
     }
 
-    pub(super) const fn handle_requests(&mut self, count: usize) {
-        if let Some(open) = &mut self.0 {
-            open.requests = open.requests.saturating_add(count);
-        }
-    }
-
     pub(super) const fn handle_reply(&mut self, now: Instant) {
         if let Some(open) = &mut self.0 {
             open.waits_since = now;
+            // The client may have paused for this reply, between two pipelines. That says nothing about the next one.
+            open.steady_time = Duration::ZERO;
+            open.burst.began = now;
         }
     }
 
@@ -166,13 +158,6 @@ impl Boundary {
         }
         open.waits_since = now;
         Some(std::mem::replace(&mut open.next_overdue, Overdue::One))
-    }
-
-    /// Returns how long a stop still waits for the rest of a command. Rejections wait for ever, since it might yet come.
-    pub(super) fn stall_timeout(&self, now: Instant) -> Option<Duration> {
-        let open = self.0.as_ref()?;
-        let is_inside = open.paused_at == Some(Position::InsideCommand);
-        is_inside.then(|| STALL.saturating_sub(now.duration_since(open.last_arrival)))
     }
 
     /// Returns how long it takes until the time alone changes an answer.

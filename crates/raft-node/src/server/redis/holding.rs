@@ -5,12 +5,11 @@
 //!   waits, because a client with a short timeout would repeat that write.
 
 use crate::RequestError;
-use crate::server::redis::Connection;
 use crate::server::redis::boundary::Position;
 use crate::server::redis::socket::Socket;
+use crate::server::redis::{Buffer, Connection};
 use crate::server::resp::Command;
 use std::collections::VecDeque;
-use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::Instant;
 
@@ -48,17 +47,6 @@ impl Connection {
             .ok_or(RequestError::Stopping)
     }
 
-    /// Returns when the connection must close, if the server has stopped.
-    pub(super) fn stop_timeout<S>(&self, socket: &Socket<S>) -> Option<Duration> {
-        if !self.has_server_stopped {
-            None
-        } else if self.has_written {
-            socket.boundary.stall_timeout(Instant::now())
-        } else {
-            Some(Duration::ZERO)
-        }
-    }
-
     fn holds_commands(&self) -> bool {
         self.has_written
             && self.requests.node().open_pipelines().refuses_new()
@@ -68,11 +56,10 @@ impl Connection {
             && self.shared.memory.bytes() < self.settings.redis_memory_bytes / 2
     }
 
-    pub(super) fn queue_commands<S>(&mut self, socket: &mut Socket<S>) {
+    pub(super) fn queue_commands(&mut self, input: &mut Buffer) {
         while !self.queue.is_complete
-            && let Some(command) = self.parse(&mut socket.input).transpose()
+            && let Some(command) = self.parse(input).transpose()
         {
-            socket.boundary.handle_requests(1);
             self.queue.is_complete = command.is_err();
             self.queue.memory_bytes += command.as_ref().map_or(0, Command::memory_bytes);
             self.queue.commands.push_back(command);
@@ -85,14 +72,14 @@ impl Connection {
         socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>,
     ) -> bool {
         let holds_commands = self.holds_commands();
-        if holds_commands && socket.is_at_end {
-            // The client repeats these commands at another node.
+        if holds_commands && socket.is_at_end && self.requests.node().open_pipelines().has_handed_over() {
+            // The client has followed Sentinel, and repeats these commands at the new leader.
             self.is_closing = true;
             return false;
         }
         let has_seen_all = holds_commands || !self.has_parsed_commands();
         if has_seen_all && socket.boundary.is_open() && !socket.has_input() {
-            let position = if self.parser.is_inside_command() {
+            let position = if self.parser.is_inside_command() || socket.partial_record.is_set() {
                 Position::InsideCommand
             } else {
                 Position::BetweenCommands

@@ -5,6 +5,7 @@ use crate::mutex::lock;
 use crate::server::pipeline::now_or_never;
 use crate::server::presence::Input;
 use crate::server::redis::Buffer;
+use crate::server::redis::boundary::PACKET_BYTES_MIN;
 use std::io;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
@@ -19,9 +20,7 @@ use tokio::time::Instant;
 pub(super) const SHARED_BYTES_MAX: usize = 16 << 20;
 /// A client can always have one read of this size, however much the others have.
 const READ_BYTES: u16 = 16 << 10;
-/// A sender that has had to wait for this node fills its packets. After a smaller read, it holds nothing back.
-const FULL_PACKET_BYTES_MIN: usize = 1 << 10;
-/// How long such a sender may take for its next packet, once this node has made room.
+/// How long a sender that fills its packets may take for the next one, once this node has made room.
 const NEXT_PACKET_WAIT: Duration = Duration::from_millis(50);
 
 /// The reading half of a client's stream.
@@ -93,7 +92,7 @@ impl State {
     }
 
     fn note_read(&mut self, count: usize) {
-        if count >= FULL_PACKET_BYTES_MIN {
+        if count >= PACKET_BYTES_MIN {
             self.last_full_packet = Some(Instant::now());
         }
     }

@@ -2,9 +2,9 @@
 
 use crate::server::close;
 use crate::server::pipeline::now_or_never;
-use crate::server::redis::Buffer;
 use crate::server::redis::boundary::{Boundary, Overdue};
 use crate::server::redis::read_ahead::ReadAhead;
+use crate::server::redis::{Buffer, PartialRecord};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,14 +14,17 @@ use tokio::task::coop::unconstrained;
 use tokio::time::{Instant, timeout};
 
 const READ_BYTES: usize = 16 << 10;
-/// How long a connection that is being closed waits for the client to read more of its last replies.
-const LAST_REPLIES_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a connection that is being closed, or a stop, waits for a client that makes no progress.
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Socket<S> {
     pub(super) reader: ReadAhead,
     writer: WriteHalf<S>,
     received: Vec<u8>,
+    pub(super) partial_record: PartialRecord,
     pub(super) boundary: Boundary,
+    /// When bytes last moved, in either direction.
+    last_progress: Instant,
     pub(super) input: Buffer,
     pub(super) out: Buffer,
     /// While replies are held: how many bytes of `out` come before them.
@@ -33,7 +36,7 @@ pub(super) struct Socket<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
-    pub(super) fn new(stream: S, read_ahead_bytes: Arc<Semaphore>) -> Self
+    pub(super) fn new(stream: S, partial_record: PartialRecord, read_ahead_bytes: Arc<Semaphore>) -> Self
     where
         S: Send + 'static,
     {
@@ -42,7 +45,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
             reader: ReadAhead::new(reader, read_ahead_bytes),
             writer,
             received: Vec::with_capacity(READ_BYTES),
+            partial_record,
             boundary: Boundary::default(),
+            last_progress: Instant::now(),
             input: Buffer::default(),
             out: Buffer::default(),
             sendable_bytes: None,
@@ -58,6 +63,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     /// Returns when the end of the pipeline, or a held reply, is due.
     pub(super) fn timeout(&self) -> Option<Duration> {
         (self.boundary).timeout(self.sendable_bytes == Some(0), Instant::now())
+    }
+
+    /// Returns how long a stop still waits for a client that has perhaps gone, without closing its connection.
+    pub(super) fn stall_timeout(&self) -> Duration {
+        PROGRESS_TIMEOUT.saturating_sub(self.last_progress.elapsed())
     }
 
     /// Holds back what follows this position in `out`, unless earlier replies are held.
@@ -97,7 +107,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
             let count = self.writer.write(&self.out.front()[..sendable]).await?;
             self.out.consume(count);
             self.sendable_bytes = self.sendable_bytes.map(|bytes| bytes - count);
-            self.boundary.handle_reply(Instant::now());
+            self.last_progress = Instant::now();
+            self.boundary.handle_reply(self.last_progress);
             self.needs_flush = true;
             if count == 0 {
                 Err(io::ErrorKind::WriteZero.into())
@@ -119,7 +130,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
 
     fn take_received(&mut self) {
         if !self.received.is_empty() {
-            self.boundary.handle_arrival(self.received.len(), Instant::now());
+            self.last_progress = Instant::now();
+            self.boundary
+                .handle_arrival(self.received.len(), self.last_progress);
         }
         self.input.push(&self.received);
         self.received.clear();
@@ -148,7 +161,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
                 }
                 io::Result::Ok(())
             };
-            timeout(LAST_REPLIES_TIMEOUT, send_some).await??;
+            timeout(PROGRESS_TIMEOUT, send_some).await??;
         }
         Ok(())
     }
@@ -156,10 +169,6 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     pub(super) async fn close(self) -> io::Result<()> {
         drop((self.input, self.out));
         // Closing TLS writes, so it can wait for a client that does not read.
-        timeout(
-            LAST_REPLIES_TIMEOUT,
-            close(tokio::io::join(self.reader, self.writer)),
-        )
-        .await?
+        timeout(PROGRESS_TIMEOUT, close(tokio::io::join(self.reader, self.writer))).await?
     }
 }

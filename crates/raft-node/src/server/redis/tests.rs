@@ -3,7 +3,7 @@
 use crate::kv::KeyValue;
 use crate::server::Settings;
 use crate::server::in_memory::InMemoryServer;
-use crate::server::redis::{Connection, Shared, Socket};
+use crate::server::redis::{Connection, PartialRecord, Shared, Socket};
 use crate::server::requests::Requests;
 use crate::storage::Memory;
 use crate::transport::Local;
@@ -124,6 +124,7 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
         let (mut client, server) = tokio::io::duplex(1 << 20);
         tokio::spawn(Connection::run(
             server,
+            PartialRecord::default(),
             requests.clone(),
             settings.clone(),
             shared.clone(),
@@ -183,7 +184,7 @@ async fn writes_that_have_arrived_run_as_one_batch() {
     let (mut client, server) = tokio::io::duplex(1 << 20);
     let writes = format!("SET a {}\n", "x".repeat(1_000)).repeat(200);
     client.write_all(writes.as_bytes()).await.unwrap();
-    let mut socket = Socket::new(server, shared.read_ahead_bytes.clone());
+    let mut socket = Socket::new(server, PartialRecord::default(), shared.read_ahead_bytes.clone());
     socket.transfer(true).await.unwrap();
     Connection::new(&socket, requests, settings, shared)
         .run_batch(&mut socket)
@@ -233,7 +234,13 @@ async fn client_that_does_not_read_the_replies_to_its_reads_delays_a_stop_by_a_s
     let requests = Requests::new(node(), settings.limit, Arc::default());
     let shared = Shared::new(&settings, &requests, false);
     let (mut client, server) = tokio::io::duplex(4_096);
-    tokio::spawn(Connection::run(server, requests.clone(), settings, shared));
+    tokio::spawn(Connection::run(
+        server,
+        PartialRecord::default(),
+        requests.clone(),
+        settings,
+        shared,
+    ));
     client.write_all(&echo(100_000)).await.unwrap();
     tokio::time::sleep(Duration::from_millis(10)).await;
     requests.stops().send_replace(true);

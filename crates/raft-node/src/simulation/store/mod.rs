@@ -166,6 +166,7 @@ impl Cluster {
         let began = Instant::now();
         if node.members().leader() == Some(id) {
             node.transfer_leadership(successor).await.ok()?;
+            node.open_pipelines().note_handover();
             while node.members().leader().is_none_or(|leader| leader == id) {
                 sleep(Duration::from_millis(1)).await;
             }

@@ -6,6 +6,7 @@ mod promises;
 mod sweep;
 
 use crate::kv::{KeyValue, Reply};
+use crate::server::in_memory::PartialRecord;
 use crate::simulation::random::Random;
 use crate::simulation::store::Cluster;
 use crate::simulation::store::given_up::send;
@@ -23,17 +24,22 @@ use tokio::time::{Instant, sleep};
 type Replies = Lines<BufReader<ReadHalf<DuplexStream>>>;
 
 /// Opens a connection that holds so many bytes in each direction.
-fn connect_with_window(cluster: &Cluster, node: NodeId, bytes: usize) -> Option<DuplexStream> {
+fn connect_with(
+    cluster: &Cluster,
+    node: NodeId,
+    bytes: usize,
+    partial: PartialRecord,
+) -> Option<DuplexStream> {
     // All our transports keep the order of forwarded commands.
     cluster.network.state().is_direct = true;
     let mut server = cluster.server(node);
     // The supervisor expects no long pipelines.
     server.is_enabled = false;
-    Some(server.running.as_mut()?.server.connect_with_buffer(bytes))
+    Some(server.running.as_mut()?.server.connect_with(bytes, partial))
 }
 
 fn connect(cluster: &Cluster, node: NodeId) -> Option<(Replies, WriteHalf<DuplexStream>)> {
-    let stream = connect_with_window(cluster, node, 16 << 10)?;
+    let stream = connect_with(cluster, node, 16 << 10, PartialRecord::default())?;
     let (reader, writer) = tokio::io::split(stream);
     Some((BufReader::new(reader).lines(), writer))
 }
@@ -161,27 +167,41 @@ fn node_that_is_stopping_sends_replies_as_soon_as_their_writes_are_committed() {
     });
 }
 
-/// node-redis leaves a tenth of a second after the sentinels have named another node.
+/// node-redis leaves a tenth of a second after the sentinels have named another node. `nc -N` still reads.
 #[test]
-fn commands_that_wait_at_a_stop_do_not_run_after_their_client_has_left() {
-    run_quietly(async |cluster| {
-        let (mut replies, mut writer) = pipeline_at_a_stop(cluster).await?;
-        sleep(Duration::from_millis(100)).await;
-        writer.shutdown().await.unwrap();
-        assert_eq!(replies.next_line().await.unwrap(), None);
-        sleep(Duration::from_secs(1)).await;
-        assert_eq!(counter(cluster).await?, Reply::Bytes(b"30".into()));
-        Some(())
-    });
+fn commands_that_wait_at_a_stop_run_after_their_client_has_closed_unless_the_node_has_handed_over() {
+    for (has_handed_over, reply_count, count) in [(true, 0, "30"), (false, 31, "60")] {
+        run_quietly(async move |cluster| {
+            let (mut replies, mut writer) = pipeline_at_a_stop(cluster).await?;
+            if has_handed_over {
+                cluster.node(roles(cluster)?[1])?.open_pipelines().note_handover();
+            }
+            sleep(Duration::from_millis(100)).await;
+            writer.shutdown().await.unwrap();
+            let mut text = String::new();
+            replies.get_mut().read_to_string(&mut text).await.unwrap();
+            assert_eq!(text.lines().count(), reply_count);
+            sleep(Duration::from_secs(1)).await;
+            assert_eq!(counter(cluster).await?, Reply::Bytes(count.into()));
+            Some(())
+        });
+    }
 }
 
 #[test]
 fn stop_waits_25_seconds_for_a_pipeline_that_keeps_arriving_and_not_for_one_that_has_stalled() {
-    for (keeps_sending, seconds) in [(true, 25), (false, 1)] {
+    let unread = "SETRANGE y 100000 v\r\n".to_owned() + &"GET y\r\n".repeat(100);
+    let unfinished = "INCR x\r\nSET y ";
+    for (commands, keeps_sending, seconds) in [
+        (unfinished, true, 25),
+        (unfinished, false, 1),
+        (&unread, false, 1),
+    ] {
+        let commands = commands.to_owned();
         run_quietly(async move |cluster| {
             let [leader, follower, _] = roles(cluster)?;
             let (_replies, mut writer) = connect(cluster, follower)?;
-            writer.write_all(b"INCR x\r\nSET y ").await.unwrap();
+            writer.write_all(commands.as_bytes()).await.unwrap();
             let send = async {
                 while keeps_sending && writer.write_all(b"v").await.is_ok() {
                     sleep(Duration::from_secs(1)).await;

@@ -1,5 +1,6 @@
 //! A client's connection, with a pace and with packets.
 
+use crate::server::in_memory::PartialRecord;
 use crate::simulation::random::Random;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -9,6 +10,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 
 const PACKET_BYTES: usize = 1_448;
+const RECORD_BYTES_MAX: usize = 16 << 10;
 /// redis-py sends what it has collected as soon as that exceeds this size.
 const PIECE_BYTES: usize = 6_000;
 
@@ -17,13 +19,15 @@ pub(super) enum Link {
     Loopback,
     /// 8 Mbit/s.
     Slow,
+    /// The node gets only whole records, and each piece of the library ends one.
+    SlowWithTls,
 }
 
 impl Link {
     pub(super) const fn time_for(self, bytes: usize) -> Duration {
         match self {
             Self::Loopback => Duration::ZERO,
-            Self::Slow => Duration::from_micros(bytes as u64),
+            Self::Slow | Self::SlowWithTls => Duration::from_micros(bytes as u64),
         }
     }
 }
@@ -34,6 +38,7 @@ pub(super) struct Outbox {
     commands: RefCell<VecDeque<Vec<u8>>>,
     filled: Notify,
     is_broken: Cell<bool>,
+    pub(super) partial_record: PartialRecord,
     /// When the last byte of each command has reached the node.
     pub(super) delivered: RefCell<Vec<Instant>>,
 }
@@ -60,8 +65,9 @@ impl Outbox {
         let mut ended = 0;
         while let Some(command) = commands.front_mut() {
             let room = match link {
-                Link::Loopback if bytes.len() > PIECE_BYTES => 0,
+                Link::Loopback | Link::SlowWithTls if bytes.len() > PIECE_BYTES => 0,
                 Link::Loopback => command.len(),
+                Link::SlowWithTls => RECORD_BYTES_MAX - bytes.len(),
                 Link::Slow => PACKET_BYTES - bytes.len(),
             };
             bytes.extend(command.drain(..room.min(command.len())));
@@ -84,8 +90,12 @@ impl Outbox {
             }
             let (bytes, ended) = self.take(link);
             free_at += link.time_for(bytes.len());
-            if link == Link::Slow {
+            if link != Link::Loopback {
+                self.partial_record.set(link == Link::SlowWithTls);
                 sleep_until(free_at).await;
+                // A record's last packet has the start of the next.
+                self.partial_record
+                    .set(link == Link::SlowWithTls && !self.is_empty());
             }
             let started = Instant::now();
             if writer.write_all(&bytes).await.is_err() {
@@ -93,7 +103,9 @@ impl Outbox {
             }
             free_at += started.elapsed();
             (self.delivered.borrow_mut()).extend(std::iter::repeat_n(Instant::now(), ended));
-            if link == Link::Loopback && !self.is_empty() && random.percent(2) {
+            // A large value takes the client longer.
+            let pause_percent = if bytes.len() > 100_000 { 30 } else { 2 };
+            if link == Link::Loopback && !self.is_empty() && random.percent(pause_percent) {
                 sleep(random.millis(1..=20)).await;
             }
         }

@@ -5,7 +5,14 @@
 //! - Workers whose open commands fill their link for seconds. They write again, or are let go, when these have arrived.
 //! - A steady sender that leaves its link idle for less than a fifth of the time, or whose commands are as long as a packet.
 //!   It is rejected until it pauses, and it keeps a node that stops for 25 seconds. The sweep leaves it out.
+//! - A single command that takes over a second to arrive at a stop. It may be the rest of a pipeline, so it gets `TRYAGAIN`.
+//!
+//! The rule against late writes also comes before the third promise. A node that was cut off lets a write from that time wait
+//! for a lost close, even until it fails. A steady sender's three seconds then begin with that error.
+//!
+//! A pipeline that arrives exactly as steady commands do is taken for them: see "Where a pipeline ends" in `docs/locks.md`.
 
+use crate::server::Settings;
 use crate::simulation::store::pipelines::client::{Client, Kind, Reply};
 use crate::simulation::store::pipelines::sweep::Case;
 use std::ops::Range;
@@ -67,6 +74,14 @@ impl Record {
         }
     }
 
+    /// Returns when the client last got an error after the time limit of a request without any reply.
+    fn last_timeout(&self) -> Option<Instant> {
+        let limit = Settings::default().limit;
+        let mut pairs = self.replies.array_windows();
+        let [_, error] = pairs.rfind(|[before, reply]| !reply.is_ok && reply.at - before.at >= limit)?;
+        Some(error.at)
+    }
+
     /// The first promise.
     pub(super) fn no_write_runs_behind_a_failed_one(&self) -> Result<(), String> {
         self.pipelines.iter().try_for_each(|pipeline| {
@@ -98,6 +113,11 @@ impl Record {
         let took = if rejected.len() > 1 {
             // It reads that reply only after its next pipeline.
             self.delivered[last_error + 1] - leader_known.max(self.replies[last_error].at)
+        } else if matches!(self.case.kind, Kind::Steady(_)) {
+            success.at
+                - self
+                    .last_timeout()
+                    .map_or(leader_known, |at| at.max(leader_known))
         } else {
             success.at - leader_known
         };
@@ -106,12 +126,13 @@ impl Record {
         })
     }
 
-    /// The second half of the third promise. The replies to a pipeline must keep coming, and any other command has its own limit.
+    /// The second half of the third promise. A worker waits for its own reply, and any other client for the next one.
     pub(super) fn no_reply_is_late(&self) -> Result<(), String> {
+        let is_worker = matches!(self.case.kind, Kind::Workers(_)) && self.extra_time().is_zero();
         self.replies.iter().enumerate().try_for_each(|(number, reply)| {
             let pipeline = self.pipeline_of(number);
             let mut since = self.delivered.get(pipeline.end - 1).copied().unwrap_or(reply.at);
-            if number > 0 && (pipeline.len() > 1 || !self.extra_time().is_zero()) {
+            if number > 0 && !is_worker {
                 since = since.max(self.replies[number - 1].at);
             }
             ensure(reply.at - since <= REPLY_WAIT_MAX, || {

@@ -5,7 +5,7 @@ use crate::simulation::random::Random;
 use crate::simulation::store::Cluster;
 use crate::simulation::store::lifetimes::{ask, run_quietly};
 use crate::simulation::store::pipelines::client::{Client, Kind, command};
-use crate::simulation::store::pipelines::connect_with_window;
+use crate::simulation::store::pipelines::connect_with;
 use crate::simulation::store::pipelines::link::Link;
 use crate::simulation::store::pipelines::promises::Record;
 use crate::simulation::store::uneven_clocks::roles;
@@ -13,6 +13,7 @@ use raft::NodeId;
 use std::cell::RefCell;
 use std::ops::{Range, RangeInclusive};
 use std::rc::Rc;
+use std::thread;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -46,11 +47,11 @@ fn size(random: &Random, range: RangeInclusive<usize>) -> usize {
 }
 
 impl Case {
-    /// Forty seeds in a row have each event, with each kind of client, on each link.
+    /// Sixty seeds in a row have each event, with each kind of client, on each link.
     fn new(seed: u64, random: &Random) -> Self {
         let turn = |step: u64, count: u64| usize::try_from(seed / step % count).unwrap();
         let event = [Event::Outage, Event::LeaderCrash, Event::Stop, Event::Transfer][turn(1, 4)];
-        let link = [Link::Loopback, Link::Slow][turn(20, 2)];
+        let link = [Link::Loopback, Link::Slow, Link::SlowWithTls][turn(20, 3)];
         // With 153, a command is an eighth of a packet, so that every packet ends between two.
         let value_bytes = match random.below(10) {
             0 => random.pick(&[10, 153, 1_000_000]),
@@ -119,8 +120,9 @@ async fn cause(cluster: &Cluster, event: Event, node: NodeId, random: &Random) -
 async fn play(cluster: &Cluster, case: Case, random: &Random) -> Option<Result<usize, String>> {
     let [leader, follower, other] = roles(cluster)?;
     let node = if case.is_at_leader { leader } else { follower };
-    let stream = connect_with_window(cluster, node, size(random, 64 << 10..=1 << 20))?;
     let client = Client::new(case.kind, case.value_bytes);
+    let window_bytes = size(random, 64 << 10..=1 << 20);
+    let stream = connect_with(cluster, node, window_bytes, client.outbox.partial_record.clone())?;
     let delivered = || client.outbox.delivered.borrow().len();
     let script = async {
         let count = match case.kind {
@@ -196,11 +198,14 @@ fn check_seeds(seeds: Range<u64>) {
 
 #[test]
 fn promises_hold_for_every_client_link_and_event() {
-    check_seeds(0..sweep::cases(80));
+    check_seeds(0..sweep::cases(60));
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn promises_hold_in_a_thousand_seeds() {
-    check_seeds(0..1_000);
+    thread::scope(|scope| {
+        scope.spawn(|| check_seeds(0..500));
+        check_seeds(500..1_000);
+    });
 }
