@@ -195,9 +195,11 @@ fn write_lines(
     for (line, sent) in lines {
         let due = sent.max(earliest.unwrap_or(sent));
         lateness.record(due);
+        let started = Instant::now();
         pipe.write_all(line.as_bytes())?;
+        // A program that does not read makes the write wait.
+        earliest = Some(due + started.elapsed() + 2 * LINE_PAUSE);
         thread::sleep(LINE_PAUSE);
-        earliest = Some(due + 2 * LINE_PAUSE);
     }
     Ok(())
 }
@@ -412,6 +414,20 @@ mod tests {
         let stalling = lines.into_iter().inspect(|_| thread::sleep(5 * LINE_PAUSE));
         write_lines(io::sink(), stalling, &lateness).unwrap();
         assert!(*lock(&lateness.0) >= 80 * LINE_PAUSE);
+    }
+
+    #[test]
+    fn program_that_reads_late_does_not_make_the_writer_late() {
+        const PAUSE: Duration = Duration::from_secs(3);
+        let (mut reader, writer) = io::pipe().unwrap();
+        let lateness = Lateness::default();
+        let lines = vec![("x".repeat(1 << 20), Instant::now()); 2];
+        thread::scope(|scope| {
+            scope.spawn(|| write_lines(writer, lines, &lateness));
+            thread::sleep(PAUSE);
+            io::copy(&mut reader, &mut io::sink()).unwrap();
+        });
+        assert!(*lock(&lateness.0) < PAUSE / 2);
     }
 
     #[test]
