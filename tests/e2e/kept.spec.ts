@@ -63,6 +63,10 @@ test("a lecture survives ten other links, in three tabs @chromium", async ({ lab
     await expect(page.locator(".app")).toHaveAttribute("data-compact", String(width < 760));
     await page.screenshot({ path: `results/screens/recent-${width}.png` });
   }
+  const deleteAll = page.getByRole("button", { name: "Delete all without your text" });
+  await deleteAll.click();
+  await expect(page.locator("[data-recent]")).toHaveCount(1);
+  await expect(deleteAll).toHaveCount(0);
   await lecture.locator('[data-command="recent-open"]').click();
   await expect(page.locator("[data-seed]")).toHaveText("7");
   await lab.command("share").click();

@@ -237,7 +237,7 @@ impl Autosave {
         recent::list(&*self.host)
     }
 
-    /// Removes the recent run with this start time, or all of them.
+    /// Removes the recent run with this start time, or all that have no heading.
     pub fn forget_recent(&self, started_at: Option<u64>) {
         recent::remove(started_at, &*self.host);
     }

@@ -130,16 +130,20 @@ pub(super) fn put(started_at: u64, saved_at: u64, text: &str, host: &dyn Host) -
 
 /// Drops the oldest spare labs beyond the limit.
 pub(super) fn trim(host: &dyn Host) {
+    trim_to(SPARE_LABS_MAX, host);
+}
+
+fn trim_to(spare_labs: usize, host: &dyn Host) {
     let mut labs = all(host);
-    while let Some(&oldest) = spare(&labs).iter().skip(SPARE_LABS_MAX).next_back() {
+    while let Some(&oldest) = spare(&labs).iter().skip(spare_labs).next_back() {
         host.write(&key(labs.remove(oldest).started_at), None);
     }
 }
 
-/// Removes the lab with this start time, or all of them.
+/// Removes the lab with this start time, or all spare ones.
 pub(super) fn remove(started_at: Option<u64>, host: &dyn Host) {
-    let keys = started_at.map_or_else(|| host.keys(), |started_at| vec![key(started_at)]);
-    for key in keys.iter().filter(|key| key.starts_with(KEY_PREFIX)) {
-        host.write(key, None);
+    match started_at {
+        Some(started_at) => _ = host.write(&key(started_at), None),
+        None => trim_to(0, host),
     }
 }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 #[derive(Clone, Copy, Debug)]
 pub enum Msg {
     Open(u64),
-    /// Remove one run, or all.
+    /// Remove one run, or all without the user's words.
     Forget(Option<u64>),
 }
 

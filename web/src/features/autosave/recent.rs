@@ -58,7 +58,7 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
                     }
                 }) }
             </ul>
-            if !props.list.is_empty() {
+            if props.list.iter().any(|run| run.heading.is_none()) {
                 <button type="button" class="button" data-command="forget-all"
                         onclick={props.onforgetall.reform(|_: MouseEvent| ())}>{ texts::RECENT_FORGET_ALL.now() }</button>
             }

@@ -10,7 +10,8 @@ pub const RECENT_HELP: Text = Text::new(
 pub const RECENT_NONE: Text = Text::new("None yet.", "Noch keine.");
 pub const RECENT_OPEN: Text = Text::new("Open", "Öffnen");
 pub const RECENT_FORGET: Text = Text::new("Delete", "Löschen");
-pub const RECENT_FORGET_ALL: Text = Text::new("Delete all", "Alle löschen");
+pub const RECENT_FORGET_ALL: Text =
+    Text::new("Delete all without your text", "Alle ohne deinen Text löschen");
 
 /// Button label for screen readers.
 pub fn recent_button(verb: &str, run: &str) -> String {

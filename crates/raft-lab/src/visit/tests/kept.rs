@@ -286,6 +286,23 @@ fn full_storage_keeps_the_old_lecture_and_stores_the_new_one_once_there_is_room(
 }
 
 #[test]
+fn lecture_is_only_deleted_by_itself() {
+    let mut tab = Tab::open("?seed=7", "");
+    let lecture = write_lecture(&mut tab, "Monday");
+    for seed in 10..13 {
+        tab.type_address(&link(seed));
+    }
+    tab.visit_again("", &link(13));
+    tab.visit.leave();
+    let autosave = &tab.visit.runs.autosave;
+    assert!(autosave.recent().len() > 2);
+    autosave.forget_recent(None);
+    assert_eq!(recent_texts(&tab), [lecture]);
+    autosave.forget_recent(Some(autosave.recent()[0].started_at));
+    assert!(recent_texts(&tab).iter().all(Texts::is_empty));
+}
+
+#[test]
 fn link_to_logs_leaves_the_typed_table_for_the_next_visit() {
     let mut tab = Tab::open("", "logs");
     tab.change(|visit| {
@@ -340,7 +357,9 @@ fn storage_of_the_earlier_release_opens_and_its_lecture_outlasts_a_link() {
     assert_eq!((recording.seed, recording.actions.len()), (9, 1));
 
     tab.change(Visit::start_fresh);
-    tab.visit.runs.autosave.forget_recent(None);
+    for run in tab.visit.runs.autosave.recent() {
+        tab.visit.runs.autosave.forget_recent(Some(run.started_at));
+    }
     assert_eq!(tab.another().visit.runs.autosave.recent(), []);
 }
 
