@@ -86,6 +86,18 @@ test("a reload keeps the sentence that is being typed", async ({ lab, page }) =>
   await expect(field(page, "moment")).toHaveValue("Half a sentence");
 });
 
+test("a reload keeps a note on a step of a lesson", async ({ lab, page }) => {
+  await page.goto("./#tour/repair/question");
+  await lab.command("course-continue").click();
+  await lab.command("open-in-lab").click();
+  await expect(lab.command("back-to-lesson")).toBeVisible();
+  await lab.command("share").click();
+  await write(page, "note", "Watch B.");
+  await expect(field(page, "note")).toHaveValue("Watch B.");
+  await page.reload();
+  await expect(field(page, "note")).toHaveValue("Watch B.");
+});
+
 test("a reload keeps the rule that is being typed, whatever another tab types", async ({ page, context }) => {
   for (const [tab, text] of [[page, "term >"], [await context.newPage(), "term <"]] as const) {
     await tab.goto("./#rules/vote");

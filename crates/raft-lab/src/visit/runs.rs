@@ -82,9 +82,10 @@ impl Runs {
         self.autosave.changed(lab);
     }
 
-    /// Must be called when the user has changed the note or the moments. Keeping a moment takes a lesson's step into the lab.
+    /// Must be called when the user has changed some words. That takes a lesson's step into the lab, where they are saved.
     pub fn annotated(&mut self, lab: &mut Lab) {
         if self.has_looked {
+            lab.keep_looked_at_run();
             self.changed(lab);
         }
         self.autosave.edited(lab);

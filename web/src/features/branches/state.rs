@@ -81,7 +81,7 @@ impl Comparison {
             }
             Msg::Rename(id, name) => {
                 lab.change(|parts, _| parts.history.rename_branch(id, &name));
-                runs.autosave.edited(lab);
+                runs.annotated(lab);
             }
             Msg::Delete(id) => {
                 lab.delete_branch(id);

@@ -7,6 +7,8 @@ use crate::modes::place::Place;
 use crate::narration::notices::Offer;
 use crate::scenes::Scene;
 use crate::visit::Visit;
+use crate::visit::layout::Overlay;
+use crate::visit::share::Subject;
 use raft_sim::link::Link;
 use raft_sim::{Action, Instant, NodeId, Run, Saved, Settings};
 use std::collections::BTreeSet;
@@ -283,6 +285,26 @@ fn full_storage_keeps_the_old_lecture_and_stores_the_new_one_once_there_is_room(
     tab.set_quota(None);
     tab.visit.leave();
     assert_eq!(recent_texts(&tab), [new, old]);
+}
+
+#[test]
+fn note_on_a_step_of_a_lesson_survives_a_reload_and_so_does_the_lecture() {
+    let mut tab = Tab::open("?seed=7", "");
+    let lecture = write_lecture(&mut tab, "Monday");
+    tab.change(|visit| visit.open(Place::Tour));
+    // Only a run has a field for a note.
+    assert_ne!(tab.visit.subject(None), Subject::Run);
+    tab.change(Visit::open_step);
+    assert_eq!(tab.visit.subject(None), Subject::Run);
+    let seed = tab.visit.lab.cluster().seed();
+    tab.change(|visit| visit.open_dialog(Overlay::Share));
+    for note in ["t", "typed on a step"] {
+        tab.change(|visit| edit(visit, |history| history.set_note(note.to_owned())));
+    }
+    tab.reload();
+    assert_eq!(tab.visit.lab.history().note(), "typed on a step");
+    assert_eq!(tab.visit.lab.cluster().seed(), seed);
+    assert!(recent_texts(&tab).contains(&lecture));
 }
 
 #[test]
