@@ -202,7 +202,7 @@ fn new_state(config: &Config, node: u32) -> Option<Value> {
             Ok(response) => return json(response).ok().filter(|state| state["node"] == node),
             // A node opens this port after the one for its peers.
             Err(_) if started.elapsed() < NODE_START_TIMEOUT => {
-                std::thread::sleep(Duration::from_millis(100))
+                std::thread::sleep(Duration::from_millis(100));
             }
             Err(_) => return None,
         }
