@@ -65,7 +65,7 @@ impl Client {
         let (reader, writer) = tokio::io::split(stream);
         let send = async {
             tokio::join!(self.begin(), self.outbox.carry(link, writer, random));
-            std::future::pending().await
+            std::future::pending::<()>().await;
         };
         tokio::select! {
             biased;

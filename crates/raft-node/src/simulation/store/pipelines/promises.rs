@@ -97,9 +97,10 @@ impl Record {
         let took = self.closed_at.ok_or("the connection stays open")? - signal;
         self.pipelines.iter().try_for_each(|pipeline| {
             let answered = self.replies_to(pipeline).len();
-            ensure(answered % pipeline.len() == 0 || took >= STOP_MAX, || {
-                format!("the pipeline {pipeline:?} is cut after {answered} replies and {took:?}")
-            })
+            ensure(
+                answered.is_multiple_of(pipeline.len()) || took >= STOP_MAX,
+                || format!("the pipeline {pipeline:?} is cut after {answered} replies and {took:?}"),
+            )
         })
     }
 

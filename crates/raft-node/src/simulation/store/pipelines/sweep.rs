@@ -141,7 +141,7 @@ async fn play(cluster: &Cluster, case: Case, random: &Random) -> Option<Result<u
     };
     let run = async {
         client.run(stream, case.link, random.fork()).await;
-        std::future::pending().await
+        std::future::pending::<()>().await;
     };
     let moment = tokio::select! {
         biased;
