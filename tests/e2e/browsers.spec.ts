@@ -10,6 +10,19 @@ test("forced colours put no backplate over the name of a node in a caption @chro
   await expect(page.locator(".course-caption .noun-node").first()).toHaveCSS("forced-color-adjust", "none");
 });
 
+test("the built styles give an older Safari its underlines and its backdrops", async ({ lab, page }) => {
+  await lab.open();
+  const address = await page.locator('link[rel="stylesheet"]').evaluate((link: HTMLLinkElement) => link.href);
+  const styles = await (await page.request.get(address)).text();
+  // Before 26.2, it drops a shorthand with more than the kind of line. The minifier makes such shorthands.
+  const decorations = [...styles.matchAll(/[{;\s]text-decoration:\s*([^;}]+)/g)].map(([, value]) => value.trim());
+  expect(decorations).toContain("underline");
+  expect(decorations.filter((value) => value.includes(" "))).toEqual([]);
+  const themes = [...styles.matchAll(/([^{}]+)\{[^{}]*--veil:/g)].map(([, selectors]) => selectors);
+  expect(themes.length).toBeGreaterThanOrEqual(3);
+  expect(themes.filter((selectors) => !selectors.includes("::backdrop"))).toEqual([]);
+});
+
 test("Dark Reader is asked to leave the page's own dark theme alone", async ({ lab, page }) => {
   await lab.open();
   await expect(page.locator('head > meta[name="darkreader-lock"]')).toHaveCount(1);
