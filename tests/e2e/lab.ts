@@ -18,7 +18,7 @@ export interface OpenOptions {
 }
 
 /** The items of the menu. The search has all commands. */
-export const MENU = ["start-fresh", "recent-runs", "open", "settings", "theme", "language", "summary", "spacetime", "glossary", "paper"];
+export const MENU = ["start-fresh", "recent-runs", "open", "settings", "theme", "language", "summary", "spacetime", "slides", "glossary", "paper"];
 /** The menu also has these, if the header has no room for them. */
 const SECTIONS = ["tour", "lab", "gallery", "logs", "challenges"];
 /** Commands that have no button of their own, or not in every window. */

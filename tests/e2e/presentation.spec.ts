@@ -76,11 +76,36 @@ test("keys and clicks do not affect the cluster during a presentation", long, as
   await expect.poll(() => lab.clock()).not.toBe(before);
   await lab.command("slides").click();
   await expect(lab.command("menu")).toBeVisible();
-  // Outside a presentation, PageDown scrolls the page and does not change the time.
+});
+
+test("a remote moves between stops in the lab too, but scrolls a panel that has the focus", async ({ lab, page }) => {
+  await run(lab);
+  const start = await lab.clock();
+  for (let stop = 0; stop < 4; stop++) await press(lab, "PageDown");
+  const reached = await lab.clock();
+  expect(reached).not.toBe(start);
+  await press(lab, "PageUp");
+  expect(await lab.clock()).not.toBe(reached);
   const left = await lab.clock();
+  await page.locator(".scroll button").first().focus();
   await press(lab, "PageDown");
   expect(await lab.clock()).toBe(left);
 });
+
+for (const isPresented of [false, true])
+  test(`a remote leads through the whole opening${isPresented ? ", under Present" : ""}`, async ({ lab, page }) => {
+    await lab.arrive();
+    if (isPresented) await lab.choose("slides");
+    const seen = [await caption(lab)];
+    while (!seen.at(-1)?.startsWith("You stopped a leader") && seen.length < 40) {
+      await press(lab, "PageDown");
+      seen.push(await caption(lab));
+    }
+    expect(seen.at(-1)).toContain("You stopped a leader");
+    await page.screenshot({ path: `results/screens/slides-opening-${isPresented}.png` });
+    await press(lab, "PageUp");
+    expect(await caption(lab)).not.toBe(seen.at(-1));
+  });
 
 test("a tour chapter can be presented", long, async ({ lab, page }) => {
   await page.goto("./#tour/leader");

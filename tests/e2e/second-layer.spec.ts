@@ -11,7 +11,7 @@ async function expectAllInSight(found: Locator, count: number): Promise<void> {
   for (const one of await found.all()) await expect(one).toBeInViewport({ ratio: 0.99 });
 }
 
-test("settings begin with thirteen controls, the menu has ten items, and there are six speeds", async ({ lab, page }) => {
+test("settings begin with thirteen controls, the menu has eleven items, and there are six speeds", async ({ lab, page }) => {
   await lab.open({ speed: "1/50" });
   await lab.panel("settings");
   await expectAllInSight(page.locator("[data-settings] :is(button, input):visible"), 13);
@@ -27,7 +27,7 @@ test("settings begin with thirteen controls, the menu has ten items, and there a
   await expect(lab.command("speed").locator("option")).toHaveCount(6);
   await lab.command("menu").click();
   await expect.poll(() => names(lab.menu().locator('.dialog-body > :not(header) :is(button, a):not([data-item="source"])'), "data-item")).toEqual(MENU);
-  expect(MENU).toHaveLength(10);
+  expect(MENU).toHaveLength(11);
 });
 
 test("details begin with the variables of figure 2, and repeat no button of the menu", async ({ lab, page }) => {

@@ -181,6 +181,10 @@ impl App {
         if (moves && within(event, ARROW_KEY_CONTROLS)) || presses_control(event, key) {
             return None;
         }
+        let pages = matches!(key, "PageDown" | "PageUp") && !self.visit.lab.is_in_chapter();
+        if pages && (within(event, ARROW_KEY_CONTROLS) || within(event, ".scroll")) {
+            return None;
+        }
         let node = || node_of_digit(key, self.visit.lab.facts().nodes).filter(|_| single_keys);
         (tour::key_of_page(key, &self.visit.lab).map(Action::Press))
             .or_else(|| self.shortcut(key, |_| true))

@@ -131,14 +131,14 @@ const ROWS: &[Entry] = &[
         .when(|facts| facts.step_after),
     entry(Command::GoToStop(Direction::Forth), Group::Time, "next-stop", &["PageDown"],
         || (Text::new("Next stop", "Nächster Halt"),
-            Text::new("While presenting, go to the next action, election, commit or broken invariant.", "Geht beim Vorführen zur nächsten Aktion oder Wahl, zum nächsten Commit oder zur nächsten verletzten Invariante.")),
+            Text::new("Go to the next action, election, commit or broken invariant. In the opening, go to the next sentence.", "Geht zur nächsten Aktion oder Wahl, zum nächsten Commit oder zur nächsten verletzten Invariante, in der Einführung zum nächsten Satz.")),
         View(|lab| lab.go_to_stop(Direction::Forth)))
-        .when(|facts| facts.slides),
+        .when(|facts| facts.slides || !facts.in_lesson),
     entry(Command::GoToStop(Direction::Back), Group::Time, "previous-stop", &["PageUp"],
         || (Text::new("Previous stop", "Voriger Halt"),
-            Text::new("While presenting, go back to the previous stop.", "Geht beim Vorführen zum vorigen Halt zurück.")),
+            Text::new("Go back to the previous stop.", "Geht zum vorigen Halt zurück.")),
         View(|lab| lab.go_to_stop(Direction::Back)))
-        .when(|facts| facts.slides),
+        .when(|facts| facts.slides || !facts.in_lesson),
     entry(Command::ZoomIn, Group::Time, "zoom-in", &[")"],
         || (Text::new("Zoom in", "Vergrößern"),
             Text::new("Show a shorter part of the run on the timeline. The mouse wheel zooms at the pointer.", "Zeigt einen kürzeren Teil des Laufs auf der Zeitleiste. Das Mausrad zoomt dort, wo der Zeiger steht.")),

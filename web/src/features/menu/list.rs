@@ -38,7 +38,12 @@ const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
 const COMMON_COMMANDS: [&[Command]; 3] = [
     &[Command::StartFresh, Command::RecentRuns, Command::Open],
     &[Command::Settings, Command::Theme, Command::Language],
-    &[Command::Summary, Command::Spacetime, Command::Glossary],
+    &[
+        Command::Summary,
+        Command::Spacetime,
+        Command::Slides,
+        Command::Glossary,
+    ],
 ];
 
 #[component]

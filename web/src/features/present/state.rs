@@ -92,7 +92,6 @@ mod tests {
             let command = Command::of_key(key, false, &facts);
             assert_eq!(command, Some(Command::GoToStop(direction)));
             assert!(command.is_some_and(allows));
-            assert_eq!(Command::of_key(key, true, &Facts::default()), None, "it scrolls");
         }
     }
 }
