@@ -28,10 +28,11 @@ fn directory(config: &Config) -> Result<Option<&Path>, Error> {
     }
 }
 
-/// Returns the hosts of a node's addresses for clients.
+/// Returns the hosts of a node's addresses for clients. No certificate helps with a malformed one, so that is left out.
 fn hosts(node: &NodeConfig) -> impl Iterator<Item = &str> {
     let addresses = node.redis.iter().chain(&node.http);
-    addresses.filter_map(|address| Some(address.rsplit_once(':')?.0))
+    let hosts = addresses.filter_map(|address| Some(address.rsplit_once(':')?.0));
+    hosts.filter(|host| !host.contains(['/', ' ']))
 }
 
 /// Returns the names and IP addresses that a node's certificate needs for clients.

@@ -247,8 +247,11 @@ fn clean_addresses(config: &mut Config) {
         ] {
             let Some(address) = address else { continue };
             let text = address.trim().trim_end_matches('/');
+            let fits = |scheme: String| {
+                [key, "tcp"].contains(&&*scheme) || config.client_tls && scheme.strip_suffix('s') == Some(key)
+            };
             *address = match text.split_once("://") {
-                Some((scheme, rest)) if [key, "tcp"].contains(&&*scheme.to_lowercase()) => rest.to_owned(),
+                Some((scheme, rest)) if fits(scheme.to_lowercase()) => rest.to_owned(),
                 _ => text.to_owned(),
             };
             let is_valid = address.rsplit_once(':').is_some_and(|(host, port)| {
@@ -418,7 +421,18 @@ mod tests {
         assert_eq!(config.nodes["1"].http.as_deref(), Some("a:1"));
         assert_eq!(config.nodes["1"].redis.as_deref(), Some("a:2"));
         assert!(config.warnings.is_empty());
-        for address in ["a", ":1", "a:99999", "redis://a:1", "http://a:1/v1"] {
+        let urls = "http = \"https://a:1\"\nredis = \"rediss://a:2\"\n";
+        let config = toml(format!("client_tls = true\n{NODE}{urls}")).unwrap();
+        assert_eq!(config.nodes["1"].http.as_deref(), Some("a:1"));
+        assert_eq!(config.nodes["1"].redis.as_deref(), Some("a:2"));
+        for address in [
+            "a",
+            ":1",
+            "a:99999",
+            "redis://a:1",
+            "http://a:1/v1",
+            "https://a:1",
+        ] {
             let config = toml(format!("{NODE}http = \"{address}\"\n")).unwrap();
             assert!(config.warnings[0].contains("`http` of node 1 must be HOST:PORT"));
         }
