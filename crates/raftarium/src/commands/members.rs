@@ -354,6 +354,7 @@ fn list(cluster: &Value, common: &CommonOptions) {
             (_, true, _) => ", paused".to_owned(),
             _ if is_cut_off(member, cluster) => ", no contact with the leader".to_owned(),
             (.., 0) => String::new(),
+            (.., 1) => ", 1 entry behind".to_owned(),
             (.., behind) => format!(", {behind} entries behind"),
         };
         let address = member["address"].as_str().unwrap_or_default();
