@@ -36,6 +36,11 @@ impl SavedRun {
         headings.find(|heading| !heading.is_empty())
     }
 
+    /// Returns `true` if the branch in sight does not show [`Self::heading`].
+    pub(crate) fn is_heading_in_other_branch(&self) -> bool {
+        self.has_words() && self.note.is_empty() && !self.in_sight().has_words()
+    }
+
     /// Returns a hash of what the user has done and written. Playing, seeking and switching branches do not change it.
     pub(crate) fn digest(&self) -> u64 {
         let mut hasher = DefaultHasher::new();

@@ -23,6 +23,10 @@ pub struct Recent {
     pub started_at: u64,
     /// Some of the user's words, unless the lab is spare.
     pub heading: Option<String>,
+    /// `true` if the lab opens on a branch without these words.
+    pub is_heading_in_other_branch: bool,
+    /// If several rows have the same heading: the number of this one, by start time, and how many there are.
+    pub version: Option<(usize, usize)>,
     pub seed: u64,
     /// Initial number of nodes.
     pub nodes: u32,
@@ -37,11 +41,23 @@ impl Recent {
         Self {
             started_at: lab.started_at,
             heading: heading.map(|heading| shortened(heading, HEADING_CHARS_MAX)),
+            is_heading_in_other_branch: !is_spare && lab.is_heading_in_other_branch(),
+            version: None,
             seed: recording.seed,
             nodes: recording.settings.nodes,
             actions: without_choice(&recording.actions).count(),
             is_figure_2_only: (recording.actions.iter()).any(|done| done.action == Action::Figure2Only),
         }
+    }
+
+    fn version_among(&self, list: &[Self]) -> Option<(usize, usize)> {
+        let alike = list.iter().filter(|other| {
+            other.heading == self.heading
+                && other.is_heading_in_other_branch == self.is_heading_in_other_branch
+        });
+        let count = alike.clone().count();
+        let number = alike.filter(|other| other.started_at <= self.started_at).count();
+        (self.heading.is_some() && count > 1).then_some((number, count))
     }
 }
 
@@ -90,7 +106,11 @@ pub(super) fn list(host: &dyn Host) -> Vec<Recent> {
         .map(|(at, lab)| Recent::of(lab, is_spare(&labs, at)))
         .collect();
     list.sort_by_cached_key(|run| u64::from(run.heading.is_none()));
-    list
+    let with_version = |run: &Recent| Recent {
+        version: run.version_among(&list),
+        ..run.clone()
+    };
+    list.iter().map(with_version).collect()
 }
 
 /// Returns the first start time from this one on that no lab has.

@@ -4,6 +4,7 @@ use crate::browser::locale;
 use crate::features::autosave::texts;
 use crate::i18n::{self, Language, language};
 use crate::ui::dialogs::Dialog;
+use crate::ui::widgets::filtered;
 use raft_lab::command::Command;
 use raft_lab::visit::recent::Recent;
 use raft_narration::conditions::texts::variant;
@@ -25,6 +26,8 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
         Language::English => "en",
         Language::German => "de",
     };
+    // The run with someone's words whose button for deleting has been pressed once.
+    let asked = use_state(|| None);
     html! {
         <Dialog name="recent" title={Command::RecentRuns.label().now()} onclose={props.onclose.clone()}>
             <p class="quiet">{ texts::RECENT_HELP.now() }</p>
@@ -33,15 +36,30 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
                 { for props.list.iter().map(|run| {
                     let started_at = run.started_at;
                     let when = locale::format_date(started_at, locale);
-                    let label = run.heading.as_ref().map_or_else(|| when.clone(), |heading| format!("{heading}, {when}"));
-                    let button = |name: &'static str, does: i18n::Text, onclick: Callback<u64>| html! {
+                    let heading = run.heading.as_ref().map(|heading| match run.is_heading_in_other_branch {
+                        true => texts::in_other_branch(heading),
+                        false => heading.clone(),
+                    });
+                    let version = run.version.map(|(number, count)| texts::version(number, count));
+                    let label = Vec::from_iter(heading.iter().chain(&version).chain([&when]).map(String::as_str)).join(", ");
+                    let is_asked = *asked == Some(started_at);
+                    let forget = if is_asked { texts::RECENT_FORGET_WORDS } else { texts::RECENT_FORGET };
+                    let onforget = if heading.is_some() && !is_asked {
+                        let asked = asked.setter();
+                        Callback::from(move |_| asked.set(Some(started_at)))
+                    } else {
+                        // A double click is no answer to the question.
+                        filtered(&props.onforget, move |event: MouseEvent| (!is_asked || event.detail() < 2).then_some(started_at))
+                    };
+                    let button = |name: &'static str, does: i18n::Text, onclick: Callback<MouseEvent>| html! {
                         <button type="button" class="button" data-command={name} aria-label={texts::recent_button(&does, &label)}
-                                onclick={onclick.reform(move |_: MouseEvent| started_at)}>{ does.now() }</button>
+                                {onclick}>{ does.now() }</button>
                     };
                     html! {
                         <li class="branch" key={started_at} data-recent={format!("{:x}", run.seed)}>
-                            if let Some(heading) = &run.heading {
+                            if let Some(heading) = &heading {
                                 <p class="recent-heading"><b>{ heading }</b></p>
+                                if let Some(version) = &version { <p>{ version }</p> }
                                 <p>{ &when }</p>
                             } else {
                                 <p><b>{ &when }</b></p>
@@ -51,8 +69,8 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
                                 if run.is_figure_2_only { { format!(" \u{b7} {}", variant(Variant::Figure2Only).now()) } }
                             </p>
                             <div class="actions">
-                                { button("recent-open", texts::RECENT_OPEN, props.onopen.clone()) }
-                                { button("recent-forget", texts::RECENT_FORGET, props.onforget.clone()) }
+                                { button("recent-open", texts::RECENT_OPEN, props.onopen.reform(move |_| started_at)) }
+                                { button("recent-forget", forget, onforget) }
                             </div>
                         </li>
                     }

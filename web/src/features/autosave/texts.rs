@@ -10,12 +10,28 @@ pub const RECENT_HELP: Text = Text::new(
 pub const RECENT_NONE: Text = Text::new("None yet.", "Noch keine.");
 pub const RECENT_OPEN: Text = Text::new("Open", "Öffnen");
 pub const RECENT_FORGET: Text = Text::new("Delete", "Löschen");
+pub const RECENT_FORGET_WORDS: Text =
+    Text::new("Delete your text for good?", "Deinen Text endgültig löschen?");
 pub const RECENT_FORGET_ALL: Text =
     Text::new("Delete all without your text", "Alle ohne deinen Text löschen");
 
 /// Button label for screen readers.
 pub fn recent_button(verb: &str, run: &str) -> String {
     format!("{verb}: {run}")
+}
+
+pub fn in_other_branch(heading: &str) -> String {
+    say!(
+        "Another run, with “{heading}” among its branches",
+        "Ein anderer Lauf, mit „{heading}“ unter seinen Zweigen"
+    )
+}
+
+pub fn version(number: usize, count: usize) -> String {
+    say!(
+        "Version {number} of {count}, with changes of its own",
+        "Fassung {number} von {count}, mit eigenen Änderungen"
+    )
 }
 
 pub fn recent_run(seed: u64, nodes: u32, actions: usize) -> String {

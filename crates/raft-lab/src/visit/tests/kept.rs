@@ -325,6 +325,38 @@ fn lecture_is_only_deleted_by_itself() {
 }
 
 #[test]
+fn rows_tell_versions_apart_and_say_if_the_lecture_is_in_another_branch() {
+    let rows = |tab: &Tab| {
+        let recent = tab.visit.runs.autosave.recent();
+        let written = recent.into_iter().filter(|run| run.heading.is_some());
+        Vec::from_iter(written.map(|run| (run.version, run.is_heading_in_other_branch)))
+    };
+    let mut first = Tab::open("?seed=7", "");
+    first.change(|visit| {
+        keep_moment(visit, "typed at first");
+        edit(visit, |history| history.set_lesson_title("typed Monday"));
+    });
+    first.wait(2_000);
+    assert_eq!(rows(&first), [(None, false)]);
+    let mut second = first.another();
+    second.change(|visit| keep_moment(visit, "typed in the second tab"));
+    second.wait(2_000);
+    first.wait(3_000);
+    first.change(|visit| keep_moment(visit, "typed in the first tab"));
+    first.wait(2_000);
+    let lecture = typed_texts(&first.visit.lab);
+    first.type_address(&link(3));
+    first.change(|visit| stop_node(visit, 3));
+    first.wait(2_000);
+    assert_eq!(rows(&first), [(Some((2, 2)), false), (Some((1, 2)), false)]);
+
+    let autosave = &first.visit.runs.autosave;
+    autosave.forget_recent(Some(autosave.recent()[0].started_at));
+    assert_eq!(rows(&first), [(None, true), (None, false)]);
+    assert_eq!(recent_texts(&first)[0], lecture);
+}
+
+#[test]
 fn link_to_logs_leaves_the_typed_table_for_the_next_visit() {
     let mut tab = Tab::open("", "logs");
     tab.change(|visit| {
