@@ -111,3 +111,45 @@ test("a reload keeps the rule that is being typed, whatever another tab types", 
   await page.reload();
   await expect(field(page, "rule-text")).toHaveValue("term >");
 });
+
+test("two versions of a lecture are told apart, and deleting one takes a second press", async ({ lab, page, context }) => {
+  await lab.open({ seed: "7", speed: "1" });
+  await lab.leader();
+  await lab.pause();
+  await page.keyboard.press("*");
+  await lab.command("share").click();
+  await write(page, "lesson-title", "Week 7");
+  await expect(field(page, "lesson-title")).toHaveValue("Week 7");
+  await page.reload();
+  const other = await new Lab(await context.newPage()).open();
+  await other.command("share").click();
+  for (const [number, tab] of [page, other.page].entries()) {
+    await tab.bringToFront();
+    await write(tab, "moment", SENTENCES[number]!);
+    await expect(field(tab, "moment")).toHaveValue(SENTENCES[number]!);
+    await tab.reload();
+    await expect(field(tab, "moment")).toHaveValue(SENTENCES[number]!);
+  }
+  await closeDialog(other.page);
+  await other.choose("recent-runs");
+  const rows = other.page.locator("[data-recent]");
+  await expect(rows).toContainText(["Version 2 of 2", "Version 1 of 2"]);
+  const remove = rows.first().locator('[data-command="recent-forget"]');
+  await remove.dblclick();
+  await expect(remove).toHaveText("Delete your text for good?");
+  await expect(rows).toHaveCount(2);
+  await other.page.setViewportSize({ width: 390, height: 664 });
+  await expect(other.page.locator(".app")).toHaveAttribute("data-compact", "true");
+  await other.page.screenshot({ path: "results/screens/recent-versions.png" });
+  await remove.click();
+  await expect(rows).toHaveCount(1);
+  await expect(rows).not.toContainText("Version");
+  await expect(remove).toHaveText("Delete");
+});
+
+test("a challenge, which is not stored, offers no field for a branch's name", async ({ lab, page }) => {
+  await page.goto("./#challenge/two-leaders");
+  await lab.choose("branches");
+  await expect(page.locator("[data-branch]")).toHaveCount(1);
+  await expect(field(page, "branch-name")).toHaveCount(0);
+});

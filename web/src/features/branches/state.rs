@@ -232,7 +232,7 @@ impl Comparison {
             BranchAction::Delete => Msg::Delete(id),
         });
         html! {
-            <BranchList rows={rows(page.lab)} facts={page.facts} {onaction}
+            <BranchList rows={rows(page.lab)} can_rename={!page.lab.is_in_lesson()} facts={page.facts} {onaction}
                         oncommand={page.on(Request::Command)} onclose={page.onclose()} />
         }
     }

@@ -24,6 +24,8 @@ pub enum BranchAction {
 #[derive(Properties, PartialEq)]
 pub struct BranchListProps {
     pub rows: Vec<BranchRow>,
+    /// `false` in a lesson, whose branches are not stored.
+    pub can_rename: bool,
     /// Determines which commands are available.
     pub facts: Facts,
     pub onaction: Callback<(BranchId, BranchAction)>,
@@ -38,14 +40,15 @@ pub fn BranchList(props: &BranchListProps) -> Html {
         <Dialog name="branches" title={Command::Branches.label().now()} onclose={props.onclose.clone()}>
             <p class="quiet">{ texts::BRANCHES_HELP.now() }</p>
             <ul class="branch-list">
-                { for props.rows.iter().map(|row| branch(row, is_only_branch, &props.onaction)) }
+                { for props.rows.iter().map(|row| branch(row, is_only_branch, props)) }
             </ul>
             <CommandButton command={Command::UndoDelete} facts={props.facts} onclick={props.oncommand.clone()} />
         </Dialog>
     }
 }
 
-fn branch(row: &BranchRow, is_only_branch: bool, onaction: &Callback<(BranchId, BranchAction)>) -> Html {
+fn branch(row: &BranchRow, is_only_branch: bool, props: &BranchListProps) -> Html {
+    let onaction = &props.onaction;
     let id = row.id;
     let button = |name: &'static str, verb: i18n::Text, action: BranchAction, disabled: bool| {
         let label = texts::branch_button(&verb, &row.name);
@@ -58,8 +61,12 @@ fn branch(row: &BranchRow, is_only_branch: bool, onaction: &Callback<(BranchId, 
     html! {
         <li class="branch" key={id.0} data-branch={id.0.to_string()} data-here={if row.here { "true" } else { "false" }}>
             <div class="branch-head">
-                <TextField name="branch-name" value={row.name.clone()} max_length={NAME_CHARS_MAX}
-                           label={AttrValue::from(texts::branch_name_field(&row.name))} {onchange} />
+                if props.can_rename {
+                    <TextField name="branch-name" value={row.name.clone()} max_length={NAME_CHARS_MAX}
+                               label={AttrValue::from(texts::branch_name_field(&row.name))} {onchange} />
+                } else {
+                    <b>{ &row.name }</b>
+                }
                 if row.here { <b class="branch-here">{ texts::BRANCH_CURRENT.now() }</b> }
             </div>
             <p>{ &row.span }</p>
