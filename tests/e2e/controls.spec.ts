@@ -851,6 +851,9 @@ const AREAS: Record<string, Checks> = {
       await user.press("recent-runs");
       await shows(page, dialog("recent"));
       const count = await page.locator("[data-recent]").count();
+      // The first row has the branch that was named above.
+      await user.press("recent-forget");
+      await says(page, '[data-command="recent-forget"]', "for good?");
       await user.press("recent-forget");
       await shows(page, "[data-recent]", count - 1);
       await user.press("recent-open");
