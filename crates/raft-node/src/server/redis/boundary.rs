@@ -6,7 +6,7 @@
 //! | client | pauses | its pipeline ends |
 //! |---|---|---|
 //! | waits for its replies | for as long as it gets none | after [`SILENCE`] |
-//! | sends a little at a time | after less than a packet | at once |
+//! | sends a little at a time | after less than a packet | at once, or after [`SMALL_BURSTS`] if it has sent more before |
 //! | sends steadily | between commands, longer than inside them | after [`STEADY_TIME`] of that, without a reply |
 //! | fills its link | anywhere, until the next packet | when it falls silent |
 //!
@@ -17,12 +17,16 @@ use tokio::time::Instant;
 
 /// A client on a busy machine may take almost this long for the next piece of its pipeline.
 const SILENCE: Duration = Duration::from_millis(250);
+/// After a full packet, the next one may have been lost. The client's kernel resends it within this time.
+const SILENCE_AFTER_FULL_PACKET: Duration = Duration::from_secs(1);
 /// A client that has more to send fills its packets.
 pub(super) const PACKET_BYTES_MIN: usize = 1 << 10;
 /// What TCP puts into a packet on Ethernet, with and without timestamps. Such a packet ends between commands by chance.
 const FULL_PACKET_BYTES: [usize; 2] = [1_448, 1_460];
 /// Bytes that follow others sooner are the rest of what the client has sent at once.
 const PAUSE_MIN: Duration = Duration::from_millis(2);
+/// Now and then a long pipeline has a short packet too, but not so many in a row.
+const SMALL_BURSTS: u8 = 3;
 const STEADY_TIME: Duration = Duration::from_secs(1);
 /// A pause vouches for this multiple of its length. So no single one that is shorter than [`SILENCE`] ends a pipeline.
 const PAUSE_WEIGHT: u32 = 4;
@@ -49,6 +53,8 @@ pub(super) struct Boundary(Option<OpenPipeline>);
 
 struct OpenPipeline {
     burst: Burst,
+    /// How many small bursts must still come before one that ends the pipeline.
+    small_bursts_left: u8,
     last_arrival: Instant,
     /// Where the node has run out of input, since the last arrival.
     paused_at: Option<Position>,
@@ -79,6 +85,18 @@ impl Burst {
         }
     }
 
+    const fn is_small(&self) -> bool {
+        self.follows_pause && self.bytes < PACKET_BYTES_MIN
+    }
+
+    fn silence(&self) -> Duration {
+        if self.is_full_packets() {
+            SILENCE_AFTER_FULL_PACKET
+        } else {
+            SILENCE
+        }
+    }
+
     fn is_full_packets(&self) -> bool {
         (FULL_PACKET_BYTES.iter()).any(|bytes| self.bytes.is_multiple_of(*bytes))
     }
@@ -88,6 +106,7 @@ impl OpenPipeline {
     const fn new(now: Instant) -> Self {
         Self {
             burst: Burst::new(now, true),
+            small_bursts_left: 0,
             last_arrival: now,
             paused_at: None,
             steady_time: Duration::ZERO,
@@ -107,12 +126,17 @@ impl OpenPipeline {
         let steady = idle.saturating_mul(PAUSE_WEIGHT).min(cycle);
         let filled = cycle.saturating_sub(steady);
         self.steady_time = self.steady_time.saturating_add(steady).saturating_sub(filled);
+        self.small_bursts_left = if self.burst.is_small() {
+            self.small_bursts_left.saturating_sub(1)
+        } else {
+            SMALL_BURSTS - 1
+        };
         self.burst = Burst::new(now, pause >= PAUSE_MIN);
     }
 
     fn ends_between_commands(&self, now: Instant) -> bool {
-        let is_small = self.burst.follows_pause && self.burst.bytes < PACKET_BYTES_MIN;
-        let is_silent = now.duration_since(self.last_arrival) >= SILENCE;
+        let is_small = self.burst.is_small() && self.small_bursts_left == 0;
+        let is_silent = now.duration_since(self.last_arrival) >= self.burst.silence();
         is_silent || is_small || self.steady_time >= STEADY_TIME
     }
 }
@@ -165,7 +189,7 @@ impl Boundary {
         let open = self.0.as_ref()?;
         let left = |limit: Duration, since| limit.saturating_sub(now.duration_since(since));
         let may_end = open.paused_at == Some(Position::BetweenCommands);
-        let silence = may_end.then(|| left(SILENCE, open.last_arrival));
+        let silence = may_end.then(|| left(open.burst.silence(), open.last_arrival));
         let reply = holds_replies.then(|| left(REPLY_WAIT_MAX, open.waits_since));
         silence.into_iter().chain(reply).min()
     }

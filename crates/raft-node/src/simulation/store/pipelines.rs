@@ -220,27 +220,34 @@ fn stop_waits_25_seconds_for_a_pipeline_that_keeps_arriving_and_not_for_one_that
     }
 }
 
+/// The pipeline pauses between commands: briefly, around a short packet, or for a full one that was lost.
 #[test]
 fn no_write_of_a_pipeline_runs_behind_one_that_a_paused_node_has_refused() {
-    run_quietly(async |cluster| {
-        let [_, follower, _] = roles(cluster)?;
-        let (mut replies, mut writer) = connect(cluster, follower)?;
-        let piece = "INCR x\r\n".repeat(800);
-        cluster.node(follower)?.pause().await.ok()?;
-        writer.write_all(piece.as_bytes()).await.unwrap();
-        sleep(Duration::from_millis(10)).await;
-        cluster.node(follower)?.resume().await.ok()?;
-        writer.write_all(piece.as_bytes()).await.unwrap();
-        for _ in 0..1_600 {
-            assert_eq!(
-                replies.next_line().await.unwrap()?,
-                "-TRYAGAIN the node is paused"
-            );
-        }
-        writer.write_all(b"INCR x\r\n").await.unwrap();
-        assert_eq!(replies.next_line().await.unwrap()?, ":1");
-        Some(())
-    });
+    for pieces in [
+        &[(800, 10), (800, 0)][..],
+        &[(800, 10), (20, 10), (800, 0)],
+        &[(181, 600), (800, 0)],
+    ] {
+        run_quietly(async move |cluster| {
+            let [_, follower, _] = roles(cluster)?;
+            let (mut replies, mut writer) = connect(cluster, follower)?;
+            cluster.node(follower)?.pause().await.ok()?;
+            for &(commands, pause_ms) in pieces {
+                writer.write_all(&b"INCR x\r\n".repeat(commands)).await.unwrap();
+                sleep(Duration::from_millis(pause_ms)).await;
+                cluster.node(follower)?.resume().await.ok()?;
+            }
+            for _ in 0..pieces.iter().map(|(commands, _)| commands).sum() {
+                assert_eq!(
+                    replies.next_line().await.unwrap()?,
+                    "-TRYAGAIN the node is paused"
+                );
+            }
+            writer.write_all(b"INCR x\r\n").await.unwrap();
+            assert_eq!(replies.next_line().await.unwrap()?, ":1");
+            Some(())
+        });
+    }
 }
 
 /// Each change between two kinds of commands waits for the network. The client checks the time between two replies.
