@@ -19,6 +19,12 @@ impl<T> Answer<T> {
         (sender, Self(receiver))
     }
 
+    pub(crate) fn failed(error: RequestError) -> Self {
+        let (sender, answer) = Self::channel();
+        drop(sender.send(Err(error)));
+        answer
+    }
+
     pub(crate) fn has_arrived(&self) -> bool {
         self.0.has_message() || self.0.is_closed()
     }

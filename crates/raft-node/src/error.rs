@@ -6,6 +6,14 @@ use raft::{ChangeError, ConfigurationError, NodeId, RecoverError, TransferError}
 use std::io::{self, ErrorKind};
 use thiserror::Error;
 
+/// An address was refused by [`Member::check_address`](crate::Member::check_address). The message does not repeat it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[error(
+    "the address seems to contain a user or a password: write it without them, and without any `@` or `=`"
+)]
+#[non_exhaustive]
+pub struct PasswordInAddress;
+
 /// The reason why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
@@ -80,6 +88,9 @@ pub enum RequestError {
     /// The new settings of the protocol are invalid.
     #[error("the settings were not changed: {0}")]
     Settings(String),
+    /// The address of a new node was refused.
+    #[error(transparent)]
+    Address(#[from] PasswordInAddress),
     /// The server has dropped a write that was delayed, because its client has closed the connection.
     #[error(
         "the write was dropped, because it could not run at once and the client has closed the connection"
@@ -118,7 +129,8 @@ impl RequestError {
             | Self::SessionFull
             | Self::Members(_)
             | Self::Transfer(_)
-            | Self::Settings(_) => false,
+            | Self::Settings(_)
+            | Self::Address(_) => false,
         }
     }
 
@@ -153,6 +165,15 @@ pub enum StartError {
     /// The first members do not form a valid cluster.
     #[error("the first members are invalid: {0}")]
     Members(#[from] ConfigurationError),
+    /// An address in [`Options::addresses`](crate::Options::addresses) or
+    /// [`Options::service`](crate::Options::service) was refused.
+    #[error("the options are invalid for node {node}: {error}")]
+    Address {
+        /// The node whose address it is.
+        node: NodeId,
+        /// The reason for the refusal.
+        error: PasswordInAddress,
+    },
     /// The state machine cannot read its snapshot.
     #[error("cannot read the snapshot into the state machine: {0}")]
     Snapshot(io::Error),

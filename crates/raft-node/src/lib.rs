@@ -47,7 +47,7 @@ pub mod transport;
 pub use answer::{Answer, AnswerFuture};
 pub use cluster_events::{ClusterEvent, ClusterEvents};
 pub use describe::describe;
-pub use error::{Ended, RequestError, StartError};
+pub use error::{Ended, PasswordInAddress, RequestError, StartError};
 pub use members::{Member, Members};
 pub use node::{MaybeStale, Node, Notice};
 pub use options::Options;

@@ -1,5 +1,6 @@
 //! The members of a cluster, each with its address, the id of its disk, and other details.
 
+use crate::PasswordInAddress;
 use crate::announcement::{Announcement, Quota};
 use crate::host::{Host, System};
 #[cfg(feature = "server")]
@@ -40,6 +41,17 @@ impl Member {
             address: address.to_owned(),
             ..Self::default()
         }
+    }
+
+    /// Checks a new address. It will be stored, logged, and told to other nodes and clients, so it must hold no secret.
+    ///
+    /// # Errors
+    /// The address contains `@` or `=`, as a URL with a password does.
+    pub fn check_address(address: &str) -> Result<(), PasswordInAddress> {
+        if address.contains(['@', '=']) {
+            return Err(PasswordInAddress);
+        }
+        Ok(())
     }
 }
 

@@ -25,7 +25,9 @@ use crate::metrics::Metrics;
 use crate::node::open_pipelines::OpenPipelines;
 use crate::node::start::{StopOnce, check_rules};
 use crate::transport::TransportError;
-use crate::{Answer, Ended, Members, Options, RequestError, StartError, StateMachine, Storage, Transport};
+use crate::{
+    Answer, Ended, Member, Members, Options, RequestError, StartError, StateMachine, Storage, Transport,
+};
 use raft::sessions::Request as SessionRequest;
 use raft::{
     Change, Config, Configuration, Input, Instant, NodeId, Role, Status, Term, Ticket, TransitionRecord,
@@ -193,6 +195,9 @@ impl<M: StateMachine> Node<M> {
     /// Tells the cluster the address of a node that is about to join. Running nodes announce their own
     /// addresses.
     pub fn introduce_node(&self, node: NodeId, address: &str) -> Answer<Vec<u8>> {
+        if let Err(error) = Member::check_address(address) {
+            return Answer::failed(error.into());
+        }
         self.request(
             Body::Announce(&Announcement::address(node, address).encode()),
             None,

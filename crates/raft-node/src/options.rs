@@ -1,6 +1,6 @@
 //! The settings of a node.
 
-use crate::Member;
+use crate::{Member, StartError};
 use raft::{ClusterId, Config, Configuration, ConfigurationError, NodeId};
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ pub struct Options {
     /// have no data.
     pub nodes_to_meet: Vec<NodeId>,
     /// The addresses of the nodes. If a node has announced another address in the log, that one is tried
-    /// first.
+    /// first. None may contain `@` or `=`: see [`Member::check_address`].
     pub addresses: Vec<(NodeId, String)>,
     /// The HTTP address of this node for clients. Other nodes redirect clients to it when this node is the
     /// leader.
@@ -105,6 +105,14 @@ impl Options {
     /// Returns the first configuration of the cluster.
     pub(crate) fn configuration(&self) -> Result<Configuration, ConfigurationError> {
         Configuration::of(self.first_members.iter().copied())
+    }
+
+    pub(crate) fn check_addresses(&self) -> Result<(), StartError> {
+        let check = |node, address| {
+            Member::check_address(address).map_err(|error| StartError::Address { node, error })
+        };
+        check(self.config.id, &self.service)?;
+        (self.addresses.iter()).try_for_each(|(node, address)| check(*node, address))
     }
 
     /// Returns the nodes that have an initial address, each as a [`Member`] with only that address.

@@ -3,7 +3,7 @@
 use crate::engine::Event;
 use crate::host::{Job, Next, after};
 use crate::node::{Node, Shared};
-use crate::{Answer, RequestError, StateMachine};
+use crate::{Answer, Member, RequestError, StateMachine};
 use raft::{NodeId, Status};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -19,6 +19,9 @@ impl<M: StateMachine> Node<M> {
     /// Any member can be asked, and a change of leader does no harm. The answer arrives once the new node's vote is
     /// committed. After `limit` it is an error, and the call can be repeated.
     pub fn add_member(&self, node: NodeId, address: &str, limit: Duration) -> Answer<()> {
+        if let Err(error) = Member::check_address(address) {
+            return Answer::failed(error.into());
+        }
         let (sender, answer) = Answer::channel();
         let mut join = Join {
             shared: Arc::downgrade(&self.0),

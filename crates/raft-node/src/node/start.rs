@@ -43,6 +43,7 @@ impl<M: StateMachine> Node<M> {
         machine: M,
     ) -> Result<Self, StartError> {
         check_rules(&options.config, options.allow_broken_rules)?;
+        options.check_addresses()?;
         let stored = storage.recover()?;
         if stored.run == 1 {
             log::info!("starts for the first time, with empty storage");

@@ -116,6 +116,7 @@ impl IntoResponse for Failure {
 impl From<RequestError> for Failure {
     fn from(error: RequestError) -> Self {
         let status = match error {
+            RequestError::Address(_) => StatusCode::BAD_REQUEST,
             RequestError::TooLong { .. } => StatusCode::PAYLOAD_TOO_LARGE,
             RequestError::Busy { .. } => StatusCode::TOO_MANY_REQUESTS,
             // These membership changes can succeed if the client sends them again later.

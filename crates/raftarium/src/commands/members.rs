@@ -13,6 +13,7 @@ use crate::output::quote;
 use crate::output::terminal::{self, BOLD, note, say};
 use crate::{CommonOptions, Outcome, interruptible};
 use clap::ValueHint;
+use raft_node::Member;
 use serde_json::{Value, json as object};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -119,6 +120,7 @@ fn list_or_change(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Ou
                     "node {node} is not in the config file: say where it is with --address"
                 ))
             })?;
+            Member::check_address(&address).map_err(|error| Error::Usage(format!("--address: {error}")))?;
             match member(&client, *node)? {
                 Some(member) if member["votes"] == true || *learner => {
                     return Err(Error::Usage(format!("node {node} is a member already")));

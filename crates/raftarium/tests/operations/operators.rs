@@ -64,6 +64,15 @@ fn members_add_refuses_the_address_of_a_running_member() {
 }
 
 #[test]
+fn members_add_refuses_a_password_in_the_address_and_does_not_repeat_it() {
+    let cluster = Cluster::start("members-password", 1);
+    let ran = cluster.run("members add 2 --learner --address hunter@127.0.0.1");
+    assert_refused(&ran, &["--address", "password"]);
+    assert!(!format!("{ran:?}{}", cluster.node_logs()).contains("hunter"));
+    assert!(!cluster.run("members").out.contains("learner"));
+}
+
+#[test]
 fn members_add_says_that_a_silent_node_has_become_a_learner() {
     use std::io::{BufRead, BufReader};
     let cluster = Cluster::start("members-silent", 1);

@@ -5,6 +5,7 @@ use crate::nodes::config::ini_keys;
 use crate::nodes::config::legacy::{self, ParseMode};
 use crate::nodes::config::{Config, Protocol, host_of, is_loopback, node_directory, number};
 use crate::nodes::data_directory::is_used;
+use raft_node::Member;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
@@ -203,7 +204,6 @@ fn check_numbers(config: &Config) -> Result<(), String> {
     }
 }
 
-/// An address is logged, and told to other nodes and clients. A password in it would also guard nothing.
 fn check_no_password_in_addresses(config: &Config) -> Result<(), String> {
     for (number, node) in &config.nodes {
         for (key, address) in [
@@ -213,7 +213,7 @@ fn check_no_password_in_addresses(config: &Config) -> Result<(), String> {
             ("fan_out", node.fan_out.as_ref()),
             ("listen", node.listen.as_ref()),
         ] {
-            if address.is_some_and(|address| address.contains(['@', '='])) {
+            if address.is_some_and(|address| Member::check_address(address).is_err()) {
                 return Err(format!(
                     "`{key}` of node {number} seems to contain a user or a password: write only the address there. \
                      `password` is a setting of the whole cluster, at the top of the file"
