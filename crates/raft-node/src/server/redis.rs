@@ -223,6 +223,8 @@ pub(super) struct Connection {
     is_closing: bool,
     /// The size of the unsent replies before the first command that is refused by closing: see [`refusals`].
     replies_end: Option<usize>,
+    /// Their size before the first command of this batch that a stop has refused after a write.
+    refused_at_stop: Option<usize>,
     /// Their size before the reply to `MULTI`, while its transaction is in this batch and has no `WATCH`.
     multi_reply: Option<usize>,
 }
@@ -265,6 +267,7 @@ impl Connection {
             has_server_stopped: false,
             is_closing: false,
             replies_end: None,
+            refused_at_stop: None,
             multi_reply: None,
         }
     }
@@ -437,6 +440,9 @@ impl Connection {
                         count -= 1;
                         break;
                     }
+                    if !self.transaction.is_open() {
+                        socket.boundary.handle_request();
+                    }
                 }
                 Ok(None) if self.queue.is_complete => break,
                 // Each batch waits for the disk, so take in what has arrived.
@@ -455,6 +461,7 @@ impl Connection {
         }
         self.answer_reads(&mut socket.out).await;
         self.answer_scripts(&mut socket.out).await;
+        self.end_batch(socket);
         if let Some(end) = self.replies_end {
             socket.out.truncate(end);
         }

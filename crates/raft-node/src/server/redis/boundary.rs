@@ -11,6 +11,9 @@
 //! | fills its link | anywhere, until the next packet | when it falls silent |
 //!
 //! Workers that share a connection fall silent only if their replies stay away: [`super::holding`] sees to that.
+//!
+//! Large requests that follow each other look like one pipeline. The node tells them apart only to spare them an error at
+//! a stop: see [`Boundary::is_single_request`].
 
 use std::time::Duration;
 use tokio::time::Instant;
@@ -49,7 +52,13 @@ pub(super) enum Overdue {
 }
 
 #[derive(Default)]
-pub(super) struct Boundary(Option<OpenPipeline>);
+pub(super) struct Boundary {
+    open: Option<OpenPipeline>,
+    /// The requests since the client was last idle. A transaction counts as one.
+    requests: usize,
+    /// Only one request came before that time.
+    follows_single_request: bool,
+}
 
 struct OpenPipeline {
     burst: Burst,
@@ -144,11 +153,11 @@ impl OpenPipeline {
 impl Boundary {
     /// Returns whether bytes have arrived since the end of the last pipeline.
     pub(super) const fn is_open(&self) -> bool {
-        self.0.is_some()
+        self.open.is_some()
     }
 
     pub(super) fn handle_arrival(&mut self, bytes: usize, now: Instant) {
-        let open = self.0.get_or_insert_with(|| OpenPipeline::new(now));
+        let open = self.open.get_or_insert_with(|| OpenPipeline::new(now));
         if let Some(position) = open.paused_at.take() {
             open.end_pause(position, now);
         }
@@ -157,7 +166,7 @@ impl Boundary {
     }
 
     pub(super) const fn handle_reply(&mut self, now: Instant) {
-        if let Some(open) = &mut self.0 {
+        if let Some(open) = &mut self.open {
             open.waits_since = now;
             // The client may have paused for this reply, between two pipelines. That says nothing about the next one.
             open.steady_time = Duration::ZERO;
@@ -171,12 +180,29 @@ impl Boundary {
             open.paused_at = Some(position);
             position == Position::BetweenCommands && open.ends_between_commands(now)
         };
-        self.0.take_if(ends).is_some()
+        self.open.take_if(ends).is_some()
+    }
+
+    pub(super) const fn handle_request(&mut self) {
+        self.requests = self.requests.saturating_add(1);
+    }
+
+    /// Call it when all requests have run, and no byte of another has arrived.
+    pub(super) const fn handle_idle(&mut self) {
+        if self.requests > 0 {
+            self.follows_single_request = self.requests == 1;
+            self.requests = 0;
+        }
+    }
+
+    /// Returns whether the client has waited for the request before its latest one, and has sent both alone.
+    pub(super) const fn is_single_request(&self) -> bool {
+        self.follows_single_request && self.requests == 1
     }
 
     /// Call it while replies are held.
     pub(super) fn take_overdue(&mut self, now: Instant) -> Option<Overdue> {
-        let open = self.0.as_mut()?;
+        let open = self.open.as_mut()?;
         if now.duration_since(open.waits_since) < REPLY_WAIT_MAX {
             return None;
         }
@@ -186,7 +212,7 @@ impl Boundary {
 
     /// Returns how long it takes until the time alone changes an answer.
     pub(super) fn timeout(&self, holds_replies: bool, now: Instant) -> Option<Duration> {
-        let open = self.0.as_ref()?;
+        let open = self.open.as_ref()?;
         let left = |limit: Duration, since| limit.saturating_sub(now.duration_since(since));
         let may_end = open.paused_at == Some(Position::BetweenCommands);
         let silence = may_end.then(|| left(open.burst.silence(), open.last_arrival));

@@ -66,6 +66,24 @@ impl Connection {
         }
     }
 
+    /// Returns where the input ends, unless some of it has yet to be parsed.
+    fn pause(&self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) -> Option<Position> {
+        if socket.has_input() {
+            None
+        } else if self.parser.is_inside_command() || socket.partial_record.is_set() {
+            Some(Position::InsideCommand)
+        } else {
+            Some(Position::BetweenCommands)
+        }
+    }
+
+    /// Returns whether each request has its reply, and no byte of another has arrived.
+    pub(super) fn is_idle(&self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) -> bool {
+        !self.has_parsed_commands()
+            && !self.transaction.is_open()
+            && self.pause(socket) == Some(Position::BetweenCommands)
+    }
+
     /// Looks for the end of the pipeline, and lets go of what has waited for it. Returns whether commands must wait.
     pub(super) fn follow_pipeline(
         &mut self,
@@ -78,12 +96,10 @@ impl Connection {
             return false;
         }
         let has_seen_all = holds_commands || !self.has_parsed_commands();
-        if has_seen_all && socket.boundary.is_open() && !socket.has_input() {
-            let position = if self.parser.is_inside_command() || socket.partial_record.is_set() {
-                Position::InsideCommand
-            } else {
-                Position::BetweenCommands
-            };
+        if has_seen_all
+            && socket.boundary.is_open()
+            && let Some(position) = self.pause(socket)
+        {
             self.queue.is_complete |=
                 socket.boundary.handle_pause(position, Instant::now()) || socket.is_at_end;
         }

@@ -7,8 +7,10 @@
 
 use crate::RequestError;
 use crate::kv::Reply;
+use crate::server::redis::socket::Socket;
 use crate::server::redis::{Buffer, Connection};
 use crate::server::resp::write_reply;
+use tokio::io::{AsyncRead, AsyncWrite};
 
 impl Connection {
     /// Returns the reply that is next for `out`. If the connection ends here instead, the batch discards this reply and
@@ -24,12 +26,13 @@ impl Connection {
             if is_dropped {
                 self.requests.dropped_writes().add_one();
             }
-            let stops_cleanly = error == RequestError::Stopping && !self.has_written;
-            if stops_cleanly || is_dropped && self.presence.has_left_at_transfer() {
-                // ioredis repeats a transaction only if it has no reply at all, and then without its `WATCH`.
-                let end = self.multi_reply.unwrap_or_else(|| out.len());
-                self.replies_end.get_or_insert(end);
-                self.is_closing = true;
+            // ioredis repeats a transaction only if it has no reply at all, and then without its `WATCH`.
+            let end = self.multi_reply.unwrap_or_else(|| out.len());
+            let is_stopping = error == RequestError::Stopping;
+            if is_stopping && self.has_written {
+                self.refused_at_stop.get_or_insert(end);
+            } else if is_stopping || is_dropped && self.presence.has_left_at_transfer() {
+                self.close_at(end);
             }
             let word = match &error {
                 error if error.is_outcome_unknown() => "UNKNOWN",
@@ -39,6 +42,25 @@ impl Connection {
             };
             Reply::Error(format!("{word} {error}"))
         })
+    }
+
+    fn close_at(&mut self, end: usize) {
+        self.replies_end.get_or_insert(end);
+        self.is_closing = true;
+    }
+
+    /// Notes whether the client has paused for the replies of this batch. A request that has come alone is not the rest of a
+    /// pipeline, so a stop closes the connection instead of giving it an error.
+    pub(super) fn end_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
+        let refused = self.refused_at_stop.take();
+        if !self.is_idle(socket) {
+            return;
+        }
+        if let Some(end) = refused.filter(|_| socket.boundary.is_single_request()) {
+            self.close_at(end);
+        } else if !self.pipeline.is_rejecting() {
+            socket.boundary.handle_idle();
+        }
     }
 
     pub(super) fn write_answer(&mut self, answer: Result<Reply, RequestError>, out: &mut Buffer) {

@@ -188,6 +188,49 @@ fn commands_that_wait_at_a_stop_run_after_their_client_has_closed_unless_the_nod
     }
 }
 
+/// The client sends `before`, takes the replies, and at once sends `slow`, which arrives only after the node has stopped.
+#[test]
+fn stop_closes_the_connection_instead_of_an_error_only_if_requests_come_one_at_a_time() {
+    let set = "SET x LARGE\n";
+    let transaction = "MULTI\nSET x LARGE\nEXEC\n";
+    let mut cases = vec![
+        (set, 1, set, 0),
+        (transaction, 4, transaction, 0),
+        ("INCR y\nSET x LARGE\n", 2, set, 1),
+        (set, 1, "SET x LARGE\nINCR y\n", 2),
+        (set, 1, "SET x LARGE\nINCR ", 1),
+        ("SET x LARGE\nMULTI\n", 2, "SET x LARGE\nEXEC\n", 1),
+    ];
+    if cfg!(feature = "scripts") {
+        let script = "EVAL \"return redis.call('SET', 'x', ARGV[1])\" 0 LARGE\n";
+        cases.push((script, 1, script, 0));
+    }
+    for (before, reply_count, slow, error_count) in cases {
+        run_quietly(async move |cluster| {
+            let [leader, follower, _] = roles(cluster)?;
+            let (mut replies, mut writer) = connect(cluster, follower)?;
+            let [first, second] = [before, slow].map(|text| text.replace("LARGE", &"v".repeat(7_000)));
+            writer.write_all(first.as_bytes()).await.unwrap();
+            for _ in 0..reply_count {
+                assert!(!replies.next_line().await.unwrap()?.starts_with('-'));
+            }
+            let (head, tail) = second.as_bytes().split_at(3_000);
+            writer.write_all(head).await.unwrap();
+            let finish = async {
+                sleep(Duration::from_secs(3)).await;
+                writer.write_all(tail).await.unwrap();
+                let mut text = String::new();
+                replies.get_mut().read_to_string(&mut text).await.unwrap();
+                text
+            };
+            let (text, stopped) = tokio::join!(finish, cluster.shut_down(follower, leader));
+            let errors = text.lines().filter(|reply| reply.starts_with('-'));
+            assert_eq!(errors.count(), error_count, "{before:?}, then {slow:?}: {text:?}");
+            stopped
+        });
+    }
+}
+
 #[test]
 fn stop_waits_25_seconds_for_a_pipeline_that_keeps_arriving_and_not_for_one_that_has_stalled() {
     let unread = "SETRANGE y 100000 v\r\n".to_owned() + &"GET y\r\n".repeat(100);

@@ -3,14 +3,15 @@
 //! Where two promises collide, the earlier one holds. That is so in these cases, in which a client looks like one pipeline:
 //!
 //! - Workers whose open commands fill their link for seconds. They write again, or are let go, when these have arrived.
+//!   At a stop, those of several workers can get `TRYAGAIN`.
 //! - A steady sender that leaves its link idle for less than a fifth of the time, or whose commands are as long as a packet.
 //!   It is rejected until it pauses, and it keeps a node that stops for 25 seconds. The sweep leaves it out.
-//! - A single command that takes over a second to arrive at a stop. It may be the rest of a pipeline, so it gets `TRYAGAIN`.
+//! - A slow command that follows the replies to a large pipeline at once. At a stop, it can get `TRYAGAIN`.
 //!
 //! The rule against late writes also comes before the third promise. A node that was cut off lets a write from that time wait
 //! for a lost close, even until it fails. A steady sender's three seconds then begin with that error.
 //!
-//! A pipeline that arrives exactly as steady commands do is taken for them: see "Where a pipeline ends" in `docs/locks.md`.
+//! A pipeline that arrives exactly as steady or single commands do is taken for them: see "Where a pipeline ends" in `docs/locks.md`.
 
 use crate::server::Settings;
 use crate::simulation::store::pipelines::client::{Client, Kind, Reply};
@@ -63,7 +64,7 @@ impl Record {
 
     /// Returns the time that workers get on top, if they count as one pipeline. Meanwhile they get a few replies, and send more.
     fn extra_time(&self) -> Duration {
-        let Kind::Workers(count @ 2..) = self.case.kind else {
+        let Kind::Workers(count) = self.case.kind else {
             return Duration::ZERO;
         };
         let filled = self.case.link.time_for(count * self.case.value_bytes);

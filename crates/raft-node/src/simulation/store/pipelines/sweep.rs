@@ -19,6 +19,8 @@ use tokio::time::{Instant, sleep};
 
 /// No case takes this long, unless a client is rejected for ever.
 const CASE_MAX: Duration = Duration::from_secs(60);
+/// Workers whose open commands take longer to arrive look like a pipeline that a stop cannot finish.
+const FILLED_AT_STOP_MAX: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Event {
@@ -175,8 +177,9 @@ fn check(seed: u64, case: Case) -> Result<usize, String> {
     });
     let errors = verdict.take().ok_or("the case did not run")??;
     let is_maintenance = case.event == Event::Transfer || case.event == Event::Stop;
-    let sends_quickly = |count: usize| case.link.time_for(count * case.value_bytes) <= Duration::from_secs(1);
-    if errors > 0 && is_maintenance && matches!(case.kind, Kind::Workers(count) if sends_quickly(count)) {
+    let fills_link =
+        |count: usize| count > 1 && case.link.time_for(count * case.value_bytes) > FILLED_AT_STOP_MAX;
+    if errors > 0 && is_maintenance && matches!(case.kind, Kind::Workers(count) if !fills_link(count)) {
         return Err(format!("single commands get {errors} errors"));
     }
     Ok(errors)
@@ -199,6 +202,23 @@ fn check_seeds(seeds: Range<u64>) {
 #[test]
 fn promises_hold_for_every_client_link_and_event() {
     check_seeds(0..sweep::cases(60));
+}
+
+/// The command is whole just before the node ends, after that, or when its reply is overdue.
+#[test]
+fn single_command_that_arrives_for_seconds_gets_no_error_at_a_stop() {
+    for (seed, value_bytes) in (0..).zip([1_400_000, 2_500_000, 5_000_000]) {
+        for (link, is_at_leader) in [(Link::Slow, true), (Link::SlowWithTls, false)] {
+            let case = Case {
+                kind: Kind::Workers(1),
+                value_bytes,
+                link,
+                event: Event::Stop,
+                is_at_leader,
+            };
+            assert_eq!(check(seed, case), Ok(0), "{case:?}");
+        }
+    }
 }
 
 #[test]
