@@ -41,8 +41,12 @@ pub(crate) fn start_election(lab: &mut Lab, node: NodeId) {
 
 /// Leaves the leader without a majority.
 pub(crate) fn split_network(lab: &mut Lab) {
-    let cluster = lab.cluster();
     let is_paced = lab.playing() && lab.speed() == Speed::AUTO && !lab.is_in_lesson();
+    // The split would start the client too, but strand its first write on the small side.
+    if is_paced && lab.is_client_resting() && lab.run().is_at_end() {
+        client::set_writing(lab, true);
+    }
+    let cluster = lab.cluster();
     let is_watched = is_paced && cluster.is_writing() || lab.is_in_opening();
     if !(is_watched && !cluster.is_real() && lab.run().is_at_end()) {
         return lab.partition(&split::first_side(cluster), None);

@@ -3,6 +3,7 @@
 use crate::history::WallLine;
 use crate::lab::Lab;
 use crate::modes::allowed::Allowed;
+use crate::modes::opening::resting_client::is_fault;
 use crate::narration::notices::Offer;
 use crate::texts;
 use raft_narration::i18n;
@@ -19,6 +20,13 @@ impl Lab {
         self.mode().refusal(self.run(), action)
     }
 
+    /// Returns `true` if the next fault starts the client. The opening and the lessons write for themselves.
+    pub(crate) fn is_client_resting(&self) -> bool {
+        !self.modes.opening.directs_client(self.history())
+            && !self.history().has_runs_aside()
+            && self.modes.opening.resting_client.rests_in(self.run())
+    }
+
     /// Performs an action at the current instant. If the run already continues after that instant, this
     /// starts a new branch and keeps the old one. Returns `false` if the action was refused; a notice then
     /// gives the reason.
@@ -29,6 +37,8 @@ impl Lab {
         }
         let is_in_opening = self.is_in_opening();
         let is_stepping = self.shown_step().is_some() && !self.is_in_lesson();
+        // Routine writes would crowd the steps.
+        let wakes_client = !is_stepping && self.is_client_resting() && is_fault(&action, self.cluster());
         self.keep_looked_at_run();
         let is_done = self.change(|parts, modes| {
             let mode = modes.current_mut(&parts.history);
@@ -36,7 +46,10 @@ impl Lab {
                 return is_done;
             }
             let (history, narration) = (&mut parts.history, &mut parts.narration);
-            let acted = history.act(action);
+            let acted = match wakes_client {
+                true => history.start_writing_and_act(action),
+                false => history.act(action),
+            };
             let Ok(acted) = acted.map_err(|error| narration.show_error(i18n::error_text(&error))) else {
                 return false;
             };

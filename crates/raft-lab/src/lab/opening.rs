@@ -43,6 +43,11 @@ impl Lab {
         self.modes.opening.narrates(self.history())
     }
 
+    /// Returns `true` while the caption invites the visitor's first fault in the lab.
+    pub fn is_visitors_turn(&self) -> bool {
+        self.shown_step().is_none() && self.mode().is_visitors_turn(self.run())
+    }
+
     pub fn opening_progress(&self) -> Progress {
         self.modes.opening.progress(self.history())
     }

@@ -67,7 +67,9 @@ impl Lab {
             Err(error) => return self.show_error(i18n::error_text(&error)),
         };
         let conditions_kept = (has_conditions && !is_proof).then_some(keeps_conditions);
-        self.change(|parts, _| {
+        let is_client_resting = self.modes.opening.resting_client.rests_in(self.run());
+        self.change(|parts, modes| {
+            modes.opening.resting_client.set(run.cluster(), is_client_resting);
             let way_back = parts.start_run(run);
             let branches = parts.history.branches();
             let old = branches
@@ -200,7 +202,12 @@ impl Lab {
     /// Restores a saved lab. `run` is the run of its current branch, opened at the saved event.
     pub fn restore(&mut self, saved: SavedRun, run: Run) {
         let keeps_failing = saved.keeps_failing;
+        let is_of_bare_address = saved.address.is_empty() && default_run::has_its_settings(run.cluster());
         self.change(|parts, _| saved.restore(run, parts));
-        self.change(|_, modes| modes.failing.switch(keeps_failing));
+        self.change(|parts, modes| {
+            modes.failing.switch(keeps_failing);
+            let cluster = parts.history.cluster();
+            modes.opening.resting_client.set(cluster, is_of_bare_address);
+        });
     }
 }

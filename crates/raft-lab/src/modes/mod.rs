@@ -98,6 +98,11 @@ pub(crate) trait Mode {
         story
     }
 
+    /// Returns `true` while the caption invites the visitor's first fault in the lab.
+    fn is_visitors_turn(&self, _: &Run) -> bool {
+        false
+    }
+
     fn focus(&self, _: &Cluster) -> Focus {
         Focus::default()
     }

@@ -6,6 +6,7 @@ mod invitations;
 mod partition;
 mod pre_vote;
 pub mod progress;
+pub(crate) mod resting_client;
 mod script;
 mod stages;
 mod step;
@@ -22,6 +23,7 @@ use crate::history::History;
 use crate::history::branches::switch::Acted;
 use crate::modes::focus::Focus;
 use crate::modes::opening::progress::{Invitation, Progress};
+use crate::modes::opening::resting_client::RestingClient;
 use crate::modes::opening::script::OpeningScript;
 use crate::modes::place::Place;
 use crate::modes::{Mode, play_paced};
@@ -45,6 +47,7 @@ pub struct Opening {
     script: OpeningScript,
     /// The sentence that *Next* has left for an invitation. A prompt takes its place.
     read: Option<Caption>,
+    pub(crate) resting_client: RestingClient,
 }
 
 impl Opening {
@@ -53,6 +56,7 @@ impl Opening {
         *self = Self::default();
         self.is_intro = true;
         self.script.newcomer = is_newcomer;
+        self.resting_client = RestingClient::of_opening();
     }
 
     /// Shows the opening. If its run is in sight, that goes on. Any other run stays as a branch.
@@ -66,8 +70,10 @@ impl Opening {
         if is_in_sight && !self.is_intro {
             self.is_intro = true;
             self.script = OpeningScript::of_stored(history.run());
+            self.resting_client.set(history.cluster(), true);
         } else if is_in_sight && (history.has_words() || !self.script.has_missed_its_turn(history.run())) {
             self.script.newcomer = true;
+            self.script.has_visitor_taken_over = false;
         } else {
             history.keeps_rules = false;
             if is_in_sight {
@@ -109,6 +115,11 @@ impl Opening {
 
     pub(crate) fn narrates(&self, history: &History) -> bool {
         self.is_newcomer() && self.directs(history)
+    }
+
+    /// Returns `true` if the script decides when the client starts: in the opening, and in the lab until x=5 is sent.
+    pub(crate) fn directs_client(&self, history: &History) -> bool {
+        self.directs(history) && (self.is_newcomer() || !writes::has_any_request(history.run()))
     }
 
     /// Returns `true` if the run contains only the script. Every visit starts with it, so it is not saved.
@@ -178,6 +189,7 @@ impl Opening {
 impl Mode for Opening {
     fn after_action(&mut self, parts: &mut Parts, _: &Acted) {
         self.read = None;
+        self.script.has_visitor_taken_over = !self.is_newcomer();
         parts.playback.stop_waiting();
         self.script.answer_stop(parts.history.run_mut());
     }
@@ -207,6 +219,10 @@ impl Mode for Opening {
             focus.hidden.push(Sign::Logs);
         }
         focus
+    }
+
+    fn is_visitors_turn(&self, run: &Run) -> bool {
+        self.script.is_visitors_turn(run)
     }
 
     fn place(&self) -> Option<Place> {

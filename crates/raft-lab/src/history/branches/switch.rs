@@ -3,7 +3,7 @@
 use crate::history::History;
 use crate::history::branches::{BranchId, Branches, INACTIVE_BRANCH_CHECKPOINTS};
 use raft_narration::conditions::variant::without_choice;
-use raft_narration::conditions::{default_run, sets_conditions, starts_writing};
+use raft_narration::conditions::{START_WRITING, default_run, sets_conditions, starts_writing};
 use raft_sim::{ActError, Action, EventId, Place, Run, Stamp};
 
 /// An action that the simulator has performed.
@@ -28,11 +28,28 @@ impl History {
 
     /// Performs an action. It only extends a simulated run at its end. Anywhere else, the old run stays as a branch.
     pub(crate) fn act(&mut self, action: Action) -> Result<Acted, ActError> {
+        self.act_with(|run, keeps_rules| default_run::act(run, action, keeps_rules))
+    }
+
+    /// Like [`Self::act`], but starts the client at the same instant. That comes first, so the action is the news.
+    pub(crate) fn start_writing_and_act(&mut self, action: Action) -> Result<Acted, ActError> {
+        // A refused action must leave the run as it is.
+        self.cluster().clone().act(action.clone())?;
+        self.act_with(|run, keeps_rules| {
+            run.act(START_WRITING)?;
+            default_run::act(run, action, keeps_rules)
+        })
+    }
+
+    fn act_with(
+        &mut self,
+        act: impl FnOnce(&mut Run, bool) -> Result<EventId, ActError>,
+    ) -> Result<Acted, ActError> {
         let (at, before, branch) = (self.run.position(), self.run.place(), self.branches.current());
         let has_left_replay = self.cluster().follows_tapes();
         let stays = !self.run.is_at_end() || has_left_replay;
         let old = stays.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
-        let event = default_run::act(&mut self.run, action, self.keeps_rules)?;
+        let event = act(&mut self.run, self.keeps_rules)?;
         let evicted = old.and_then(|old| {
             let mut shared = self.moments().to_vec();
             shared.retain(|moment| moment.event < event && moment.at <= at.at);

@@ -86,6 +86,19 @@ pub(super) fn are_all_over(run: &Run) -> bool {
         && is_settled(run.cluster())
 }
 
+/// Returns `true` if the cluster has no fault, and its last write has been told. A violation remains the news.
+pub(super) fn is_at_rest(run: &Run) -> bool {
+    let cluster = run.cluster();
+    let confirmed_at = writes::named(cluster)
+        .filter_map(|write| writes::done_at(&write))
+        .max();
+    confirmed_at.is_some_and(|at| event_time(cluster).since(at) >= NEWS_STANDS)
+        && is_all_told(run)
+        && repairs(cluster).is_empty()
+        && is_settled(cluster)
+        && cluster.violations().next().is_none()
+}
+
 /// A write that waits for the news comes before an invitation, and before the ending.
 fn is_all_told(run: &Run) -> bool {
     event_time(run.cluster()) >= told_at(run) && writes::is_told(run)

@@ -5,7 +5,7 @@
 
 use crate::EVENTS_PER_FRAME_MAX;
 use crate::modes::faults::{Fault, PageActions};
-use crate::modes::opening::invitations::Invitation;
+use crate::modes::opening::invitations::{self, Invitation};
 use crate::modes::opening::stages::{Stage, Stages};
 use crate::modes::opening::step::Step;
 use crate::modes::opening::{ending, failover, pre_vote, texts, writes};
@@ -21,6 +21,8 @@ use raft_sim::{Action, Run};
 pub(super) struct OpeningScript {
     /// A first-time visitor also gets the captions and the faults.
     pub(super) newcomer: bool,
+    /// `true` once the visitor has acted in the lab.
+    pub(super) has_visitor_taken_over: bool,
     pub(super) page: PageActions,
 }
 
@@ -52,9 +54,19 @@ impl OpeningScript {
         without_choice(run.actions()).all(|done| self.page.contain(done))
     }
 
-    /// Returns `true` if the lab's client has filled the logs of a run in which nothing else has happened.
+    /// Returns `true` if a run in which nothing else has happened has rested in the lab past the first fault.
     pub(super) fn has_missed_its_turn(&self, run: &Run) -> bool {
-        self.is_untouched(run) && writes::was_switched(run) && !Stages::of(run).contain(Stage::Fail)
+        self.is_untouched(run)
+            && !Stages::of(run).contain(Stage::Fail)
+            && Invitation::offered(run).is_some_and(|invitation| invitation.is_overdue(run))
+    }
+
+    /// Returns `true` if the page has nothing left to show in the lab, and the visitor has not acted there.
+    pub(super) fn is_visitors_turn(&self, run: &Run) -> bool {
+        !self.newcomer
+            && !self.has_visitor_taken_over
+            && past_actions(run).len() == run.actions().len()
+            && invitations::is_at_rest(run)
     }
 
     /// The client does not start to keep writing while the user steps, because its writes would crowd the steps.
@@ -108,6 +120,13 @@ impl Script for OpeningScript {
     }
 
     fn caption(&self, run: &Run, story: Caption) -> Caption {
+        if self.is_visitors_turn(run) {
+            return Caption {
+                says: texts::YOUR_TURN.into(),
+                why: texts::TWO_GESTURES.into(),
+                ..Caption::default()
+            };
+        }
         if !self.newcomer {
             return story;
         }

@@ -8,6 +8,7 @@ mod links;
 mod one_fault;
 mod pace;
 mod place;
+mod quiet_lab;
 mod reader;
 mod script;
 pub(crate) mod visit;

@@ -306,6 +306,12 @@ pub(super) fn prompt(invitation: &Invitation) -> (String, String) {
 
 const WATCH_THE_LOGS: Text = Text::new("Keep an eye on the logs.", "Achte dabei auf die Logs.");
 
+pub(super) const YOUR_TURN: Text = Text::new("Your turn.", "Du bist dran.");
+pub(super) const TWO_GESTURES: Text = Text::new(
+    "Click or tap a node to stop it, or a link to cut it.",
+    "Ein Klick oder Tippen stoppt einen Knoten oder trennt eine Verbindung.",
+);
+
 pub(super) const CLIENT_STARTS: Text =
     Text::new("The client starts writing.", "Der Client beginnt zu schreiben.");
 pub(super) const PRE_VOTE_IS_ON: Text = Text::new(

@@ -7,7 +7,7 @@ use raft_narration::conditions::{START_WRITING, past_actions, starts_writing};
 use raft_narration::topology::islands::{is_replicating, islands};
 use raft_narration::topology::reach::Reach;
 use raft_narration::topology::recipient::Recipient;
-use raft_narration::topology::running::{Voters, runs};
+use raft_narration::topology::running::{Voters, repairs, runs};
 use raft_sim::{
     Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Run, SubmissionState,
     SubmissionView,
@@ -54,21 +54,29 @@ pub(super) fn due_in_opening(run: &Run) -> Option<Action> {
 }
 
 /// Returns what the client does now in the lab. It leaves the stage to a visitor who types commands.
+///
+/// A fault in the lab starts the routine writes by itself. They are due here only if it has come before the first write,
+/// in the opening, or between two steps.
 pub(super) fn due_in_lab(run: &Run) -> Option<Vec<Action>> {
     let has_done = |is_like: fn(&Action) -> bool| past_actions(run).iter().any(|done| is_like(&done.action));
-    if was_switched(run) || has_done(|action| matches!(action, Action::Enqueue { .. })) {
+    if was_switched(run) {
         return None;
     }
+    let has_fault = !repairs(run.cluster()).is_empty();
     // Such a fault can last, and its cost shows only while the client writes.
-    if has_done(|action| matches!(action, Action::Pause { .. } | Action::Partition { .. })) {
+    if has_fault && has_done(|action| matches!(action, Action::Pause { .. } | Action::Partition { .. })) {
         let split = (!islands(run).is_empty()).then_some(Action::SplitClients);
         return is_told(run).then(|| [START_WRITING].into_iter().chain(split).collect());
     }
-    let action = match has_done(|action| matches!(action, Action::Submit { .. })) {
-        true => routine(run),
+    let action = match has_any_request(run) {
+        true => routine(run).filter(|_| has_fault),
         false => first(run),
     };
     Some(vec![action?])
+}
+
+pub(super) fn has_any_request(run: &Run) -> bool {
+    (past_actions(run).iter()).any(|done| done.action.request().is_some())
 }
 
 fn first(run: &Run) -> Option<Action> {

@@ -399,7 +399,7 @@ fn preview_of_a_message_is_its_step() {
 }
 
 #[test]
-fn client_of_the_first_run_writes_once_while_the_user_steps_and_keeps_writing_when_it_plays() {
+fn client_of_the_first_run_writes_once_whether_the_user_steps_or_it_plays() {
     let [mut stepped, mut played] = [(); 2].map(|()| {
         let mut lab = Lab::with_default_run(Speed::parse("1").unwrap());
         lab.change(|_, modes| modes.opening.begin(false));
@@ -411,8 +411,8 @@ fn client_of_the_first_run_writes_once_while_the_user_steps_and_keeps_writing_wh
         bound.count();
         played.frame(1_000);
     }
-    assert!(played.cluster().is_writing());
-    assert_eq!(stepped.run().actions(), &played.run().actions()[..2]);
+    assert!(!played.cluster().is_writing());
+    assert_eq!(stepped.run().actions(), played.run().actions());
     assert!(
         steps
             .iter()
@@ -420,7 +420,7 @@ fn client_of_the_first_run_writes_once_while_the_user_steps_and_keeps_writing_wh
     );
     stepped.play(true);
     stepped.frame(1_000);
-    assert!(stepped.cluster().is_writing());
+    assert!(!stepped.cluster().is_writing());
 }
 
 #[test]

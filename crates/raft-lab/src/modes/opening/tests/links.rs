@@ -2,8 +2,10 @@
 
 use super::audience::Reader;
 use super::*;
+use crate::actions::client::set_writing;
 use crate::actions::replay::toggle;
 use crate::command::Command;
+use crate::modes::opening::writes;
 use crate::narration::tests::story::judge::{self, facts::Facts};
 use raft_narration::conditions::default_run;
 use raft_narration::conditions::rule::{Rule, current_settings};
@@ -12,7 +14,7 @@ use raft_narration::story::lines::Line;
 use raft_sim::raft::random::mix;
 use std::rc::Rc;
 
-/// A visit to the full page, whose client has been writing for a while.
+/// A visit to the full page.
 struct Visit {
     lab: Lab,
     reader: Reader,
@@ -21,9 +23,28 @@ struct Visit {
 }
 
 impl Visit {
+    /// The client has been writing since the answer to x=5.
     fn at(moment: u64) -> Self {
         let mut lab = first_visit(Speed::AUTO);
-        lab.change(|_, modes| modes.opening.end());
+        lab.end_opening();
+        let mut bound = sweep::Bound::new(10_000, "the answer to the first write");
+        while writes::confirmed_at(lab.cluster(), writes::FIRST).is_none() {
+            bound.count();
+            lab.step();
+        }
+        set_writing(&mut lab, true);
+        lab.play(true);
+        Self::play_to(moment, lab)
+    }
+
+    /// The client waits for the first fault.
+    fn at_rest(moment: u64) -> Self {
+        let mut lab = first_visit(Speed::AUTO);
+        lab.end_opening();
+        Self::play_to(moment, lab)
+    }
+
+    fn play_to(moment: u64, mut lab: Lab) -> Self {
         play_until(&mut lab, |lab| lab.now().0 > 600_000 + moment * 17_000);
         let (reader, said) = Default::default();
         Self { lab, reader, said }
@@ -96,8 +117,9 @@ fn crowns(lab: &Lab) -> usize {
 #[test]
 fn follower_behind_a_cut_link_is_refused_and_catches_up() {
     let rounds = usize::from(sweep::cases(4_u8));
-    for (moment, (a, b)) in (0..).zip(links().repeat(rounds)) {
-        let mut visit = Visit::at(moment);
+    let cases = (0..).zip(links().repeat(rounds));
+    let visits = |(moment, link)| [(Visit::at(moment), link), (Visit::at_rest(moment), link)];
+    for (mut visit, (a, b)) in cases.flat_map(visits) {
         let leader = visit.leader().unwrap();
         visit.act(|lab| lab.toggle_link(a, b));
         assert!(visit.watch(1_200) >= 8);
@@ -123,8 +145,7 @@ fn follower_that_was_alone_returns_without_an_election() {
 #[test]
 fn split_shows_two_leaders_and_then_the_struck_write() {
     let (mut crowned, mut struck) = (Vec::new(), Vec::new());
-    for moment in sweep::sample(0..40) {
-        let mut visit = Visit::at(moment);
+    for mut visit in sweep::sample(0..40).flat_map(|moment| [Visit::at(moment), Visit::at_rest(moment)]) {
         visit.act(|lab| assert!(Command::SplitNetwork.run(lab)));
         crowned.push(visit.watch_until(|lab| crowns(lab) == 2));
         visit.watch(900);

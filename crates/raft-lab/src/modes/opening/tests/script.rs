@@ -313,10 +313,7 @@ fn page_stops_no_node_for_a_returning_visitor() {
     let actions: Vec<_> = without_choice(lab.run().actions())
         .map(|done| &done.action)
         .collect();
-    assert!(
-        matches!(actions[..], [Action::Submit { .. }, Action::MeasureWrites { .. }]),
-        "{actions:?}"
-    );
+    assert!(matches!(actions[..], [Action::Submit { .. }]), "{actions:?}");
 }
 
 #[test]

@@ -202,5 +202,5 @@ fn judge_finds_no_fault_and_the_ending_stays() {
     assert!(!lab.cluster().is_writing());
     lab.end_opening();
     frame(&mut lab);
-    assert!(lab.cluster().is_writing());
+    assert!(!lab.cluster().is_writing());
 }

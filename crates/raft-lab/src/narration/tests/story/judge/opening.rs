@@ -73,6 +73,8 @@ pub(super) const CLAIMS: &[Claim] = &[
         })
     }),
 
+    (Plain, "Your turn", |c| c.facts.working_leader().is_some() && c.facts.nodes(|node| c.facts.campaigns(node)).is_empty()),
+    (Plain, "Click or tap a node to stop it, or a link to cut it", |c| running(c) == u64::from(c.facts.0.nodes()) && !c.facts.has_cuts()),
     (Plain, "Now stop the leader N", |c| c.facts.working_leader() == Some(c.node(0))),
     (Plain, "Now cut the leader off", |c| c.facts.working_leader().is_some() && !c.facts.has_cuts()),
     (Plain, "Now heal the network", |c| c.facts.has_cuts()),
