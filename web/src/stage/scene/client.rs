@@ -1,9 +1,9 @@
 //! What the stage shows of the clients.
 
-use crate::stage::scene::request_text;
+use crate::stage::scene::{recent_records, request_text};
 use raft_narration::format::hundredths;
 use raft_sim::kv::Answer;
-use raft_sim::{Cluster, Micros, NodeId, Observed, SubmissionState, SubmissionView};
+use raft_sim::{Cluster, EventKind, Micros, NodeId, Observed, SubmissionState, SubmissionView};
 
 /// With the default links, a write takes about two thirds of this.
 const WAIT_SHOWN_FROM: Micros = Micros::from_millis(150);
@@ -68,15 +68,19 @@ impl ClientMark {
         }
     }
 
-    /// Shows the client on the small side of a split, until its story is over.
+    /// Shows the client on the small side of a split, until its story is over, or an action begins another.
     pub(super) fn second(cluster: &Cluster) -> Option<Self> {
         let id = cluster.second_client()?;
         let write = cluster.submissions().find(|one| one.id == id)?;
+        let is_over = |ago: Micros| {
+            ago > SECOND_CLIENT_STAYS
+                || recent_records(cluster, ago).any(|record| matches!(record.what, EventKind::Acted(_)))
+        };
         match write.state {
             SubmissionState::Done { at, .. }
             | SubmissionState::Superseded { at, .. }
             | SubmissionState::Unknown { at }
-                if cluster.now().since(*at) > SECOND_CLIENT_STAYS =>
+                if is_over(cluster.now().since(*at)) =>
             {
                 None
             }

@@ -47,11 +47,13 @@ impl Scene {
         (scene.answers, scene.followed, scene.you) = (drawing.answers, drawing.followed, drawing.you);
         scene.is_lesson = lab.is_in_chapter();
         scene.is_opening = lab.is_in_opening();
-        // The opening shows only what a client still waits for.
+        // The opening shows only what a client still waits for, and the lab begins with the same picture.
+        let is_visitors_turn = lab.is_visitors_turn();
+        let hides_answers = scene.is_opening || is_visitors_turn;
         for client in std::iter::once(&mut scene.client).chain(&mut scene.second_client) {
             client
                 .node
-                .take_if(|_| scene.is_opening && client.state != ClientState::Waiting);
+                .take_if(|_| hides_answers && client.state != ClientState::Waiting);
         }
         if let Messages::Only(shown) = drawing.messages {
             scene.fade = Micros::ZERO;
@@ -60,6 +62,9 @@ impl Scene {
         }
         if !lab.is_in_lesson() && lab.cluster().given().is_none() {
             scene.repairs = lab.narration().repairs();
+        }
+        if is_visitors_turn {
+            scene.calm_down();
         }
         if drawing.shows_bug {
             scene.spare_bystanders(&lab.focus());
