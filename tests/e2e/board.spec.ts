@@ -2,10 +2,11 @@
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign, SLACK } from "./boxes.ts";
 import { STEADY } from "./cluster.ts";
-import { drop, expect, type Lab, long, longVariant, remember, tap, test } from "./lab.ts";
+import { drop, expect, keepPanelOpen, type Lab, long, longVariant, remember, tap, test } from "./lab.ts";
 
 /** Opens three paused nodes, of which A leads, and sends commands to A. */
 async function send(lab: Lab, commands: string[]): Promise<void> {
+  await keepPanelOpen(lab.page);
   await lab.page.goto(`./#${STEADY}`);
   await expect(lab.committed("C")).toHaveText(["1"]);
   for (const command of commands) await lab.submit(command, "A");

@@ -561,7 +561,7 @@ const AREAS: Record<string, Checks> = {
       await user.press("keep-failing");
       await says(page, "[data-caption]", "This page has stopped A");
       await user.press("keep-failing");
-      await shows(page, '[data-command="stop-leader"]');
+      await shows(page, '[data-command="repair-all"]');
     },
     "keep-writing": async ({ user, cluster, lab, page }) => {
       await user.press("keep-writing");

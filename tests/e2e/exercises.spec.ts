@@ -4,7 +4,7 @@ import { expect, type Lab, long, test } from "./lab.ts";
 
 type Way = (lab: Lab) => Promise<void>;
 
-const button = (lab: Lab) => lab.page.locator('.course-task button:not([data-command="course-hint"])').click({ timeout: 10_000 });
+const button = (lab: Lab) => lab.page.locator('.frame-actions > button:not(.quiet-button, :last-child)').click({ timeout: 10_000 });
 
 async function choose(lab: Lab, node: string, label: string): Promise<void> {
   await lab.node(node).locator("[data-disc]").click();
@@ -12,7 +12,7 @@ async function choose(lab: Lab, node: string, label: string): Promise<void> {
   await lab.actions().getByRole("button", { name: label, exact: true }).click();
 }
 
-/** For each task, what a reader may try: the button beside it, or a click on the node that it names. */
+/** For each task, what a reader may try: its button in the bar, or a click on the node that it names. */
 const WAYS: Record<string, Record<string, Way>> = {
   "Stop the leader, and watch the others replace it.": { node: async (lab) => lab.node(await lab.leader()).click() },
   "Make another node the leader.": { node: async (lab) => choose(lab, (await lab.inRole("follower"))[0]!, "Make leader") },

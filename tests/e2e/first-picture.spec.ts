@@ -18,7 +18,7 @@ async function holdProgram(page: Page): Promise<() => void> {
 /** The centre and the height of the texts, of the stages, of Next, and of each disc, timer and link. */
 const positions = (page: Page) =>
   page.evaluate(() =>
-    [".opening-title > *", ".caption > p", ".opening-stages li", ".opening-controls .strong", "svg .disc", ".timer circle", "svg .line"].flatMap((selector) =>
+    [".opening-title > *", ".caption > p", ".opening-stages li", ".frame-actions .strong", "svg .disc", ".timer circle", "svg .line"].flatMap((selector) =>
       [...document.querySelectorAll(selector)].filter((one) => !one.closest(".board")).flatMap((element) => {
         const { x, y, width, height } = element.getBoundingClientRect();
         return [x + width / 2, y + height / 2, height];
@@ -26,7 +26,7 @@ const positions = (page: Page) =>
     ),
   );
 
-const texts = (page: Page) => page.locator(".opening-title, .opening-foot .caption, .opening-stages, .opening-controls .strong").allInnerTexts();
+const texts = (page: Page) => page.locator(".opening-title, .opening-foot .caption, .opening-stages, .frame-actions .strong").allInnerTexts();
 
 /** What is left of each timer, in thousandths. */
 const timers = (page: Page) => page.locator(".timer circle").evaluateAll((all) => all.map((one) => Number.parseInt(one.getAttribute("stroke-dasharray")!)));

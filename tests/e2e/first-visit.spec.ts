@@ -170,7 +170,7 @@ test("the command field shows a long command, takes x=5, and leaves the status u
   const status = page.locator("[data-submission]");
   await expect(status).toContainText("committed");
   const [choices, words] = [(await page.locator(".submit-choices").boundingBox())!, (await status.boundingBox())!];
-  expect(choices.x + 1).toBeGreaterThanOrEqual(words.x + words.width);
+  expect(choices.y + choices.height).toBeLessThanOrEqual(words.y);
 });
 
 test("Enter alone leads from the first sentence to the ending, with each invitation once", async ({ lab, page }) => {

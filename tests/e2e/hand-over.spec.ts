@@ -8,7 +8,7 @@ test("a chapter opens with its title and a new cluster, is announced once, and B
   await expect(spoken).toHaveText([/^3\. Committing a write: A new cluster\. \w/]);
   await lab.command("course-back").click();
   await expect(page.locator(".course")).toHaveAttribute("data-tour", "leader");
-  await expect(page.locator(".course-length")).toContainText(/(\d+) of \1 /);
+  await expect(page.locator(".lesson-place")).toContainText(/(\d+) of \1 /);
   await expect(page.locator(".course-title")).toHaveCount(0);
   await expect(spoken).not.toContainText("Committing");
   await page.goto("./#tour/agree");

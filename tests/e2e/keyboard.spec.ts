@@ -24,7 +24,7 @@ test("the focus stays on the page when its control goes away, and Tab continues 
   await expect(page.locator("#stage")).toBeFocused();
   await lab.nodeCommand("C", "time-out");
   await lab.command("course-undo").press("Enter");
-  await expect(page.locator(".course-buttons")).toBeFocused();
+  await expect(page.locator(".frame-actions")).toBeFocused();
   await page.keyboard.press("Tab");
   await expect(lab.command("course-run")).toBeFocused();
 });

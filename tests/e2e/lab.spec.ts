@@ -93,9 +93,9 @@ test("an invalid command is refused with a sentence, and the cluster keeps runni
   await lab.submit("set colour blue");
   const [field, error] = [page.locator('[data-field="command"]'), page.locator("[data-command-error]")];
   await expect(error).toHaveText(/^Values must be whole numbers .* not "blue"\.$/);
-  const [above, below] = [(await field.boundingBox())!, (await error.boundingBox())!];
-  expect(Math.abs(below.y - above.y - above.height), "gap below the field").toBeLessThan(10);
-  expect(Math.abs(below.x - above.x), "offset from the field").toBeLessThan(above.width);
+  const [below, above] = [(await field.boundingBox())!, (await error.boundingBox())!];
+  expect(Math.abs(below.y - above.y - above.height), "gap above the field").toBeLessThan(10);
+  expect(Math.abs(below.x - above.x), "offset from the field").toBeLessThan(below.width);
   await field.press("Backspace");
   await expect(error).toHaveCount(0);
   await expect(page.locator("[data-crash]")).toBeHidden();

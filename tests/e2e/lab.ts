@@ -15,6 +15,8 @@ export interface OpenOptions {
   nodes?: number;
   speed?: string;
   theme?: "light" | "dark";
+  /** Whether the visitor has left the panel open. That is the default. */
+  hasPanel?: boolean;
 }
 
 /** The items of the menu. The search has all commands. */
@@ -32,9 +34,10 @@ export class Lab {
   constructor(readonly page: Page) {}
 
   /** Opens the page as a returning visitor and waits for the stage. */
-  async open({ seed, nodes, speed, theme }: OpenOptions = {}): Promise<this> {
+  async open({ seed, nodes, speed, theme, hasPanel = true }: OpenOptions = {}): Promise<this> {
     if (theme) await remember(this.page, "raftarium.theme", theme);
     await remember(this.page, "raftarium.newcomer", "no");
+    if (hasPanel) await keepPanelOpen(this.page);
     const query = new URLSearchParams();
     if (seed !== undefined) query.set("seed", seed);
     if (nodes !== undefined) query.set("nodes", String(nodes));
@@ -313,7 +316,7 @@ export class Lab {
 
   /** The button of the opening that leads on: Next, an invitation, or at the end the way to the tour. */
   strongButton(): Locator {
-    return this.page.locator("#app .opening-controls > .strong");
+    return this.page.locator("#app .frame-actions > .strong");
   }
 
   /** Pauses the opening, and presses its strong button until `there` is on the page. */
@@ -533,6 +536,9 @@ export async function remember(page: Page, key: string, value: string): Promise<
     }
   }, [key, value] as const);
 }
+
+/** Opens the panel in later visits, as a click on one of its tabs does. */
+export const keepPanelOpen = (page: Page) => remember(page, "raftarium.panel", "open");
 
 /** The errors that the page reported, and whether the test expects them. */
 export interface Complaints {

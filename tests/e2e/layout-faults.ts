@@ -94,7 +94,7 @@ export function crowding(): { faults: string[]; count: number } {
     // A cell's tooltip is opaque, and covers the indices on purpose.
     if (!one.closest(".tip")) lines.push({ one, box, text: one.textContent });
   }
-  for (const one of top.querySelectorAll(".stage :is(.button, .field), .aside")) {
+  for (const one of top.querySelectorAll(":is(.stage, .frame-foot) :is(.button, .field), .aside")) {
     // As for a text, only the part that its scrolling container shows.
     const [whole, edge] = [one.getBoundingClientRect(), (one.closest(".scroll") ?? one).getBoundingClientRect()];
     const upper = Math.max(whole.top, edge.top);
@@ -124,10 +124,12 @@ export function misalignment(): string[] {
     range.selectNodeContents(one);
     return one.matches("input, .scene") ? one.getBoundingClientRect() : range.getBoundingClientRect();
   };
-  const [board, panel, caption] = [box(".board .heading"), box(".aside .tab"), box(".stage-foot .caption-says")];
+  const [board, panel, caption] = [box(".board .heading"), box("[data-panel] .aside .tab"), box(".frame-caption .caption-says")];
+  const { left, width } = document.querySelector(".stage")!.getBoundingClientRect();
+  const middle = left + width * 0.24;
   if (board && panel && Math.abs(board.left - panel.left) > 3) faults.push("the board and the panel have different left edges");
-  if (board && panel && caption && Math.abs(caption.left + caption.width / 2 - innerWidth / 4) > 8) faults.push("the caption is not under the middle of the network");
-  const [field, scene] = [box(".stage .command-field"), box(".scene")];
+  if (board && panel && caption && Math.abs(caption.left + caption.width / 2 - middle) > 8) faults.push("the caption is not under the middle of the network");
+  const [field, scene] = [box(".frame-bar .command-field"), box(".scene")];
   if (field && scene && field.height > 1.3 * scene.height) faults.push("the command field is larger than the other controls");
   const labels = [...document.querySelectorAll(".label[data-role] text")].map((one) => [one.textContent, one.getBoundingClientRect()] as const);
   for (const line of document.querySelectorAll<SVGLineElement>(".link .line")) {

@@ -24,7 +24,7 @@ for (const [width, height] of [[390, 844], [320, 568], [780, 493], [1280, 720]] 
                 if (apart < a.width + 6) found.push(`nodes ${apart.toFixed()} apart`);
               }
             });
-            const foot = document.querySelector(".stage-foot")!.getBoundingClientRect();
+            const foot = document.querySelector(".frame-caption, .stage-foot")!.getBoundingClientRect();
             if (foot.top < room.bottom - 1) found.push("what is told of them lies on a stage");
           }
           if (document.documentElement.scrollWidth > innerWidth) found.push("scrolls sideways");
@@ -43,7 +43,7 @@ for (const [width, height] of [[1280, 720], [1920, 1080]] as const)
     await expect(page.locator("[data-notice]")).toBeVisible();
     const covered = await page.evaluate(() => {
       const box = document.querySelector("[data-notice]")!.getBoundingClientRect();
-      const read = document.querySelectorAll(".caption-says, .caption-why, .node .disc, .label text, .transport");
+      const read = document.querySelectorAll(".caption-says, .caption-why, .node .disc, .label text, .frame-bar");
       return [...read].filter((one) => {
         const other = one.getBoundingClientRect();
         return other.left < box.right && other.right > box.left && other.top < box.bottom - 0.5 && other.bottom > box.top + 0.5;

@@ -264,7 +264,6 @@ test("a hint says what a click on a link does", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.pause();
-  await expect(page.locator("[data-first-click]")).toContainText("Click a node to stop it, or a link to cut it");
   const hint = page.locator("[data-hint]");
   await lab.link("A-B").focus();
   await expect(hint).toHaveText(/Click to cut A.–.B/);
@@ -276,7 +275,8 @@ test("a hint says what a click on a link does", long, async ({ lab, page }) => {
   await expect(hint).toHaveCount(0);
 });
 
-test("the hint about the two gestures stays until both have been used, and then teaches the drag", long, async ({ lab, page }) => {
+test("on a phone, the hint about the two gestures stays until both have been used, and then teaches the drag", long, async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
   await lab.open({ seed: "2a", speed: "1/1000" });
   const hint = page.locator("[data-first-click]");
   for (const state of ["stopped", "running"]) {

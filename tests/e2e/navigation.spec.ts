@@ -83,9 +83,9 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
   await lab.stepUntil('[data-log="A"] [data-index]');
   /** Each control, and what makes it appear. */
   const controls: [string, (() => Promise<void>)?][] = [
-    ['[data-node="B"] [data-disc]'], ["[data-client] .client-body"], ['[data-log="A"] [data-index]'], ['[data-command="step"]'],
+    ['[data-node="B"] [data-disc]'], ["[data-client] .client-body"], ['[data-log="A"] [data-index]'], ['[data-command="step"]', () => lab.pause()],
     ['[data-command="tab-settings"]'], ['[data-command="tab-invariants"]'], ['[data-command="tab-feed"]'], ['[data-command="legend"]'],
-    ['[data-command="stop-leader"]'], ['[data-command="submit"]'], ["[data-timeline]"],
+    ['[data-command="repair-all"]'], ['[data-command="submit"]'], ["[data-timeline]"],
     ['[data-command="mend-all"]', () => lab.clickLink("A-C")],
     ['[data-command="details"]', () => lab.openMenu("C")],
     ['[data-command="previous-branch"]', () => lab.command("new-seed").click()],

@@ -6,7 +6,7 @@ import { settle } from "./waits.ts";
 
 /** What a notice must not cover: nodes, captions, tasks and hints, buttons, and the controls of an open dialog. */
 const FREE = [
-  ".caption-says", ".caption-why", ".course-caption", ".course-task", ".course-says .quiet", ".course-hint", ".course-news", ".task-steps li", ".course-judged", ".course-buttons button",
+  ".caption-says", ".caption-why", ".course-caption", ".course-task", ".course-says .quiet", ".course-hint", ".course-news", ".task-steps li", ".course-judged", ".course-buttons button", ".frame-bar button",
   ".difference p", ".difference dt", ".difference dd", ".difference button", "[data-disc]",
   ".sheet header button", ".transport button", '[data-compact="false"] .top nav a',
   ".dialog-body :is(button, input, select, label)",

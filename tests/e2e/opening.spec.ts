@@ -40,7 +40,7 @@ for (const [width, height] of [[390, 664], [1366, 650], [844, 390], [1920, 1080]
     await page.emulateMedia({ reducedMotion: "reduce" });
     await lab.arrive();
     const places = () =>
-      page.locator(".opening-controls > *").evaluateAll((controls) =>
+      page.locator(".frame-bar > .play, .frame-bar > div > *").evaluateAll((controls) =>
         controls.map((control) => {
           const box = control.getBoundingClientRect();
           return [box.x, box.y, box.width, box.height].map(Math.round).join();
@@ -106,7 +106,7 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const)
     });
     expect(Math.max(...channels) - Math.min(...channels), "the majority's side is grey").toBeLessThan(5);
 
-    const controls = await boxes(".opening-controls > *");
+    const controls = await boxes(".frame-bar > .play, .frame-bar > div > *");
     expect(Math.max(...controls.map((box) => box.top)), "the controls are side by side").toBeLessThan(Math.min(...controls.map((box) => box.bottom)));
     expect(await page.evaluate(() => document.body.scrollHeight), "the page does not scroll").toBe(height);
   });

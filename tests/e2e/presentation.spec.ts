@@ -27,9 +27,9 @@ test("a remote moves between stops in both directions, and Escape ends the prese
   const leader = await run(lab);
   await lab.choose("slides");
   await expect(page.locator(".app")).toHaveAttribute("data-slides", "true");
-  // Three buttons are the only controls.
+  // Four buttons are the only controls.
   const shown = await page.locator("button:visible, a:visible, input:visible, select, aside, header").evaluateAll((all) => all.map((each) => each.getAttribute("data-command")));
-  expect(shown).toEqual(["previous-stop", "next-stop", "slides"]);
+  expect(shown).toEqual(["play", "slides", "previous-stop", "next-stop"]);
   await page.screenshot({ path: "results/screens/slides-start.png" });
 
   const stops = [];

@@ -176,7 +176,7 @@ test.describe("by touch", () => {
   test("pausing labels the buttons for stepping, and moves neither the play button nor the timeline", async ({ lab, page }) => {
     await page.goto("./?seed=7&speed=1/1000&lang=de");
     const labels = () =>
-      page.locator(".transport .step").evaluateAll((buttons) =>
+      page.locator(".transport-buttons .step").evaluateAll((buttons) =>
         buttons.flatMap((button) => {
           const [label, { left, right, top, bottom }] = [getComputedStyle(button, "::after"), button.getBoundingClientRect()];
           const isFree = [left + 8, right - 8].every((x) => button.contains(document.elementFromPoint(x, (top + bottom) / 2)));

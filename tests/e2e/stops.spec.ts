@@ -18,7 +18,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
         await expect(course).toHaveAttribute("data-tour", chapter);
         // If the stop asks a question, choose any answer: the stop continues either way. Then wait for its event, or until it waits for
         // the reader to do an exercise.
-        const guess = course.locator(".course-ask button").first();
+        const guess = course.locator("[data-answer]").first();
         if ((await guess.count()) > 0) await guess.click();
         await expect(course).toHaveAttribute("data-progress", /done|tries/, { timeout: 90_000 });
         const name = `stop-${String(at + 1).padStart(2, "0")}-${stops.indexOf(stop) + 1}-${size}`;

@@ -189,7 +189,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await page.setViewportSize(viewport);
     await page.emulateMedia({ reducedMotion: "reduce" });
     await at(lab, "tour/elections/first");
-    const button = () => page.locator(".course-buttons > :nth-child(2)").boundingBox();
+    const button = () => page.locator(".course-buttons > :nth-child(2), .frame-actions > :last-child").boundingBox();
     const [nodes, middle] = [await nodePositions(page), await button()];
     // One stop with a question, and one with an exercise.
     for (const [stop, command] of [["write/commit", "course-continue"], ["elections/stop-leader", "course-hint"]] as const) {
@@ -365,7 +365,7 @@ test("the explanation of a word does not cover the caption", long, async ({ lab,
     await words.nth(word).focus();
     const { tooltipBottom, paragraphTop } = await words.nth(word).evaluate((word) => {
       const tooltipStyle = getComputedStyle(word, "::after");
-      const block = word.closest(".course-says")?.getBoundingClientRect();
+      const block = word.closest(".course-says, .frame-caption")?.getBoundingClientRect();
       return { tooltipBottom: (block?.bottom ?? 0) - Number.parseFloat(tooltipStyle.bottom), paragraphTop: word.closest("p")?.getBoundingClientRect().top ?? 0 };
     });
     expect(tooltipBottom).toBeLessThanOrEqual(paragraphTop);
@@ -573,7 +573,7 @@ test.describe("on a phone", () => {
     await expect(page.locator("[data-log]:visible")).toHaveCount(5);
     const board = await page.locator(".board").boundingBox();
     expect(Math.max(...(await boxes(lab)).discs.map((disc) => disc.bottom))).toBeLessThanOrEqual(board?.y ?? 0);
-    await expect(page.locator(".aside:visible, .sheet")).toHaveCount(0);
+    await expect(page.locator(".aside .scroll, .tab, .sheet")).toHaveCount(0);
     expect(await findings(lab)).toEqual([]);
   });
 
@@ -621,7 +621,7 @@ test("the feedback on an answer does not push the caption onto a node", long, as
   test.setTimeout(180_000);
   for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["figure-8/overwritten", "de"], ["repair/question", "de"], ["write/commit", "de"]] as const) {
     await loadAfresh(page, `./?lang=${language}#tour/${stop}`);
-    await page.locator(".course-ask button").first().click();
+    await page.locator("[data-answer]").first().click();
     // The answer starts the stop. A click on "Skip ahead" could come after its end, and would then leave it.
     await expect(page.locator(".course-judged")).toBeVisible({ timeout: 60_000 });
     const top = await page.locator(".course-caption").evaluate((caption) => caption.getBoundingClientRect().top);

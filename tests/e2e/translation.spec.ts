@@ -39,7 +39,7 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const) {
       name: "slides",
       async go() {
         await lab.choose("slides");
-        await expect(page.locator(".slides-bar")).toBeVisible();
+        await expect(page.locator("[data-slides] .frame-bar")).toBeVisible();
       },
       async leave() {},
     };
@@ -110,7 +110,7 @@ test("the headline, a step and the buttons for stepping and sending can be read 
   for (const part of [0, 1]) await expect(page.locator(".step-parts dt").nth(part)).toContainText("ø");
   await expect(page.locator(".step-parts dd").last()).toContainText("ø");
   await expect(lab.command("submit")).toContainText("ø");
-  await expect(page.locator('.transport .step:not([translate="no"] *)')).toHaveCount(2);
+  await expect(page.locator('.transport-buttons .step:not([translate="no"] *)')).toHaveCount(2);
 });
 
 test("the opening, a chapter and a card reach their ends under a translator", long, async ({ lab, page }) => {

@@ -39,7 +39,7 @@ function look(): View {
     subject: list ?? (strip || lesson || (table === undefined ? "lab" : table + data("[data-can-win]", "canWin"))),
     progress: [
       data('[data-answer][aria-pressed="true"]', "answer"),
-      text(".practice [data-mark], .practice .course-buttons .quiet"),
+      text(".practice [data-mark], .practice :is(.course-buttons, .lesson-place) .quiet"),
       all(".course[data-challenge]").length > 0 ? faults : "",
       /You \w+ your bet/.exec(text('[data-dialog="strip"]')) ?? "",
     ].join("|"),

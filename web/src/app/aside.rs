@@ -26,6 +26,8 @@ use crate::ui::icons::Icon;
 use crate::ui::translation;
 use raft_lab::command::Command;
 use raft_lab::history::compare::Side;
+use raft_lab::visit::Visit;
+use raft_narration::conditions::texts::variant as variant_name;
 use raft_narration::story::texts;
 use yew::prelude::*;
 
@@ -95,71 +97,101 @@ impl App {
     pub(super) fn has_panel(&self) -> bool {
         match self.visit.layout.compact {
             true => self.visit.layout.sheet.is_some(),
-            false => self.visit.layout.tab != Panel::Feed,
+            false => self.visit.layout.is_panel_open && self.visit.layout.tab != Panel::Feed,
         }
     }
 
+    /// Returns `true` if the panel takes the lower part of the board's column. A chapter has only the legend and the settings.
+    pub(super) fn has_open_panel(&self) -> bool {
+        let Visit { lab, layout, .. } = &self.visit;
+        if !self.is_framed() || self.is_newcomer() || self.is_editing() {
+            false
+        } else if layout.slides {
+            self.presents_step() || self.has_task()
+        } else {
+            layout.is_panel_open
+                && (!lab.is_in_chapter() || matches!(layout.tab, Panel::Legend | Panel::Settings))
+        }
+    }
+
+    /// Renders the panel, or while it is closed the row of its tabs.
     pub(super) fn aside(&self, ctx: &Context<Self>) -> Html {
-        // The tour uses the whole window, unless the user asks for the legend or the settings.
-        let is_hidden = self.visit.lab.is_in_chapter()
-            && !matches!(self.visit.layout.tab, Panel::Legend | Panel::Settings)
-            || self.is_editing() && !self.has_panel();
+        let is_open = self.has_open_panel() || self.is_editing() && self.has_panel();
         html! {
-            if !is_hidden { <aside class="aside">{ self.panel_view(ctx, self.visit.layout.tab) }</aside> }
+            if is_open || !self.is_editing() {
+                <aside class="aside">{ self.panel_view(ctx, is_open.then_some(self.visit.layout.tab)) }</aside>
+            }
         }
     }
 
-    /// In a presentation, the parts of a step are all that the panel has.
-    pub(super) fn presented_step(&self, ctx: &Context<Self>) -> Html {
-        let shown = self.shown.step.as_ref().filter(|_| self.presents_step());
+    /// In a presentation, the panel has only the parts of a step, or the task of a challenge.
+    pub(super) fn presented_panel(&self, ctx: &Context<Self>) -> Html {
+        let page = &self.page(ctx);
         html! {
-            if let Some(shown) = shown {
-                <aside class="aside slides-step"><div class="scroll">{ step::parts(shown, &self.page(ctx)) }</div></aside>
+            if let Some(shown) = self.shown.step.as_ref().filter(|_| self.presents_step()) {
+                <aside class="aside slides-step"><div class="scroll">{ step::parts(shown, page) }</div></aside>
+            } else if self.has_open_panel() {
+                <aside class="aside slides-step"><div class="scroll">{ task::view(page, &self.tour.onpress()) }</div></aside>
             }
         }
     }
 
     pub(super) fn sheet_view(&self, ctx: &Context<Self>) -> Html {
         html! {
-            if let Some(open) = self.visit.layout.sheet { <section class="sheet" data-sheet="">{ self.panel_view(ctx, open) }</section> }
+            if let Some(open) = self.visit.layout.sheet { <section class="sheet" data-sheet="">{ self.panel_view(ctx, Some(open)) }</section> }
         }
     }
 
-    fn panel_view(&self, ctx: &Context<Self>, open: Panel) -> Html {
-        let (is_alone, heading) = match open {
-            Panel::Legend => (true, legend_texts::LEGEND_TITLE.into()),
-            Panel::Inspector if self.is_editing() => (true, self.inspector_title()),
-            _ => (
-                open == Panel::Settings && self.visit.lab.is_in_chapter(),
-                Command::Settings.label().into(),
-            ),
+    fn panel_head(&self, ctx: &Context<Self>, open: Option<Panel>) -> Html {
+        let (page, is_in_chapter) = (&self.page(ctx), self.visit.lab.is_in_chapter());
+        let heading = match open {
+            Some(Panel::Legend) => Some(legend_texts::LEGEND_TITLE.into()),
+            Some(Panel::Inspector) if self.is_editing() => Some(self.inspector_title()),
+            Some(Panel::Settings) if is_in_chapter => Some(Command::Settings.label().into()),
+            _ => None,
         };
+        let has_status = page.is_framed && !self.is_editing();
+        let variant = (page.facts.noteworthy_variant).filter(|_| has_status && !page.facts.real.replays);
+        // The task of a challenge stays.
+        let can_close = open.is_some_and(|open| open != Panel::Task);
+        html! {
+            <header class="panel-head">
+                if let Some(heading) = heading { <h2>{ heading }</h2> } else if open.is_some() || !is_in_chapter { { self.tabs(ctx, open) } }
+                if let Some(variant) = variant { <p class="variant" data-variant={variant.name()}>{ variant_name(variant).now() }</p> }
+                if has_status {
+                    <CommandButton command={Command::Legend} icon={Some(Icon::Legend)} icon_only={open.is_some()} class="tool"
+                                   facts={page.facts} onclick={page.on(Request::Command)} />
+                }
+                if can_close {
+                    <button type="button" class="button bare" data-command="close-panel" aria-label={i18n::CLOSE.now()}
+                            onclick={panel(ctx).reform(|_| side_panel::Msg::Close)}>{ Icon::Close.html() }</button>
+                }
+            </header>
+        }
+    }
+
+    /// Without `open`, the panel has only its head.
+    fn panel_view(&self, ctx: &Context<Self>, open: Option<Panel>) -> Html {
         // On a phone, the sheet covers the caption.
         let in_caption = self
             .shown
             .caption
             .line
-            .filter(|_| self.has_corner_panel() && !self.visit.lab.is_in_lesson());
+            .filter(|_| self.is_interactive() && self.is_framed() && !self.visit.lab.is_in_lesson());
         let is_of_feed = self.visit.lab.history().side() == Side::Current;
         let shown_step = self.shown.step.as_ref().filter(|_| is_of_feed);
         html! {
             <section class="panel">
-                <header class="panel-head">
-                    if is_alone { <h2>{ heading }</h2> } else { { self.tabs(ctx, open) } }
-                    if is_alone || self.visit.layout.compact || self.is_editing() {
-                        <button type="button" class="button bare" data-command="close-panel" aria-label={i18n::CLOSE.now()}
-                                onclick={panel(ctx).reform(|_| side_panel::Msg::Close)}>{ Icon::Close.html() }</button>
-                    }
-                </header>
-                if open == Panel::Spacetime {
+                { self.panel_head(ctx, open) }
+                if open == Some(Panel::Spacetime) {
                     { self.panels.diagram.view(&self.page(ctx), &self.shown.picked) }
-                } else if open == Panel::Feed {
+                } else if open == Some(Panel::Feed) {
                     <div class="scroll">
                         { shown_step.map(|shown| step::parts(shown, &self.page(ctx))).unwrap_or_default() }
                         <Feed view={self.shown.feed.clone()} {in_caption} onseek={self.page(ctx).on(Request::ShowStep)}
                               onearlier={panel(ctx).reform(|()| side_panel::Msg::Earlier)} />
                     </div>
-                } else {
+                } else if let Some(open) = open {
                     // With its key, each panel begins at its top.
                     <div class="scroll" translate={translation::attribute(open == Panel::Task)} key={open as usize} tabindex={self.has_only_text(open).then_some("0")}>{ self.panel_body(ctx, open) }</div>
                 }
@@ -167,8 +199,8 @@ impl App {
         }
     }
 
-    fn tabs(&self, ctx: &Context<Self>, open: Panel) -> Html {
-        let lists_all_events = open == Panel::Feed && self.shown.feed.details;
+    fn tabs(&self, ctx: &Context<Self>, open: Option<Panel>) -> Html {
+        let lists_all_events = open == Some(Panel::Feed) && self.shown.feed.details;
         let button = |name: &'static str, is_open: bool, label: Html, onclick: Callback<MouseEvent>| {
             html! {
                 <button type="button" class="tab" data-command={name} aria-pressed={if is_open { "true" } else { "false" }} {onclick}>{ label }</button>
@@ -177,12 +209,12 @@ impl App {
         let tab = |name, to: Panel, label| {
             button(
                 name,
-                open == to && !lists_all_events,
+                open == Some(to) && !lists_all_events,
                 label,
                 panel(ctx).reform(move |_| side_panel::Msg::Tab(to)),
             )
         };
-        let has_more = lists_all_events || matches!(open, Panel::Spacetime | Panel::Metrics);
+        let has_more = lists_all_events || matches!(open, Some(Panel::Spacetime | Panel::Metrics));
         let invariants = &self.shown.invariants;
         let invariant_status = html! {
             <span class="invariants-summary" data-invariants-broken={invariants.broken().to_string()}>
@@ -196,7 +228,7 @@ impl App {
                 if self.has_task() && !self.visit.layout.compact { { tab("tab-task", Panel::Task, TASK.into()) } }
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
                 { tab("tab-rules", Panel::Rules, Command::Rules.label().into()) }
-                if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
+                if open == Some(Panel::Inspector) || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }
                 // The menu opens these three.
                 if has_more {
@@ -204,7 +236,7 @@ impl App {
                     { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
                     { button("every-event", lists_all_events, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
                 }
-                { tab("tab-invariants", Panel::Invariants, invariant_status) }
+                if open.is_some() || invariants.broken() > 0 { { tab("tab-invariants", Panel::Invariants, invariant_status) } }
             </div>
         }
     }

@@ -210,6 +210,7 @@ impl App {
         if self.visit.layout.sheet.take().is_none() && self.visit.lab.stop_comparing() {
             return Reply::RENDER;
         }
+        self.visit.layout.close_panel();
         Request::Select(None).into()
     }
 }

@@ -8,7 +8,6 @@ use crate::features::challenges::controls as challenge;
 use crate::features::layout::Panel;
 use crate::features::lessons::LessonPanel;
 use crate::stage::CROWDED_NODE_COUNT;
-use raft_lab::command::Command;
 
 impl App {
     /// Returns the names of the parts that are rendered, separated by spaces.
@@ -20,7 +19,6 @@ impl App {
         let has_hint = is_full_page && !layout.compact && self.scene_hint().is_some();
         let has_answer = self.visit.lab.selected().cause().why.is_some();
         let has_challenge = matches!(shown.lesson, Some(LessonPanel::Challenge(_)));
-        let has_switch = self.has_writing_switch() && Command::KeepWriting.refusal(&shown.facts).is_none();
         let has_step_sheet = shown.step.is_some() && sheet == Some(Panel::Feed);
         let is_comparing = self.controls.comparison.is_open();
         let parts = [
@@ -50,7 +48,6 @@ impl App {
                 has_step_sheet && !layout.sheet_has_tabs && !is_comparing,
             ),
             ("step-sheet", has_step_sheet),
-            ("writing-switch", has_switch),
         ];
         let mut names = String::new();
         for (name, _) in parts.iter().filter(|(_, is_rendered)| *is_rendered) {

@@ -2,12 +2,11 @@
 
 use crate::app::App;
 use crate::browser;
-use crate::features::layout::{Panel, is_landscape_phone, is_low, zoom};
+use crate::features::layout::{Panel, is_landscape_phone, zoom};
 use crate::features::paper::state as paper;
 use crate::features::tour::state as tour;
 use crate::stage::layout::{Areas, Frame, Insets};
 use crate::ui::geometry::{Size, decimal};
-use raft_lab::command::Command;
 use raft_lab::modes::presentation::Section;
 use raft_sim::Observed;
 use wasm_bindgen::JsCast;
@@ -16,15 +15,19 @@ use web_sys::{Element, HtmlElement};
 /// The share of the height that the log board has above the side panel: usually, and above the space-time
 /// diagram, the legend, the settings or a step.
 const BOARD_HEIGHT_FRACTIONS: [f64; 2] = [0.51, 0.38];
-/// The height of the line above a card, in pixels: on a wide screen, and on a phone.
-const CARD_LINE_HEIGHTS: [f64; 2] = [30.0, 54.0];
+/// The height of the panel's tabs, in pixels. app/frame.css has the same number.
+const TABS_HEIGHT: f64 = 34.0;
+/// The height of the strip that says what a real cluster shows, in pixels.
+const LIVE_STRIP_HEIGHT: f64 = 40.0;
+/// The height of the line above a card on a phone, in pixels.
+const CARD_LINE_HEIGHT: f64 = 54.0;
 /// The height of the toolbar in the lab of a phone, in pixels. app/phone-lab.css has the same number.
 const PHONE_TOOLBAR_HEIGHT: f64 = 44.0;
 /// The room above a chapter's nodes if no button is there, in pixels.
 const BARE_TOP_INSET: f64 = 4.0;
 
 /// The number of nodes, and what else decides how much of the stage is covered.
-pub(super) type Framing = (u32, [bool; 15]);
+pub(super) type Framing = (u32, [bool; 16]);
 
 /// Returns the room of the caption in the lab of a phone, in pixels: four lines, or five if they are short.
 /// app/phone-lab.css has the same numbers.
@@ -40,7 +43,8 @@ impl App {
     /// The stage is measured again when this changes.
     pub(super) fn framing(&self) -> Framing {
         let flags = [
-            self.has_form_on_stage(),
+            self.is_framed(),
+            self.wants_large_cells(),
             self.has_writing_switch(),
             self.visit.lab.presentation().section == Section::Cards,
             self.visit.lab.is_in_lesson(),
@@ -50,7 +54,7 @@ impl App {
             self.is_newcomer(),
             self.is_editing(),
             self.has_task(),
-            self.has_corner_panel(),
+            self.has_open_panel(),
             self.is_phone_lab(),
             self.has_tall_panel(),
             self.visit.layout.shows(Panel::Settings),
@@ -59,14 +63,14 @@ impl App {
         (self.visit.lab.cluster().nodes(), flags)
     }
 
-    /// A chapter keeps the room in all its steps, so that the nodes stay in place.
-    fn has_form_on_stage(&self) -> bool {
-        let writes = self.visit.lab.is_in_chapter() || Command::Write.refusal(&self.shown.facts).is_none();
-        writes
-            && tour::has_form(&self.visit.lab)
-            && self.is_interactive()
-            && !self.visit.layout.compact
-            && !self.is_newcomer()
+    /// The board has the size of the opening's while the panel is closed.
+    fn wants_large_cells(&self) -> bool {
+        let lab = &self.visit.lab;
+        self.is_framed()
+            && !self.has_open_panel()
+            && !self.controls.comparison.is_open()
+            && lab.cluster().given().is_none()
+            && !lab.cluster().is_real()
     }
 
     /// Returns `true` if the switch "keep writing" is next to the client. The opening has it once a cut link has started
@@ -101,29 +105,77 @@ impl App {
         self.visit.layout.slides && self.visit.lab.shown_step().is_some() && !self.visit.lab.is_in_chapter()
     }
 
-    /// Returns `true` if the side panel is in the lower right corner of the stage, below the log board.
-    pub(super) fn has_corner_panel(&self) -> bool {
-        let is_alone = self.embed.is_none() && !self.controls.comparison.is_open();
-        let is_plain_slide = self.visit.layout.slides && !self.presents_step();
-        let hides_panel = self.visit.layout.compact || is_plain_slide || self.is_newcomer();
-        let hides_panel = hides_panel || self.is_editing();
-        is_alone && !hides_panel && !self.visit.layout.is_printing && !self.visit.lab.is_in_chapter()
-    }
-
     /// Returns how far the line about a disabled rule and a link's note reach into a stage whose upper edge is
-    /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
+    /// at `top`. On a phone, a card keeps the line's space in every step, so that the nodes stay in place.
     fn notes_height(&self, top: f64) -> f64 {
-        let reserved = match self.visit.lab.presentation().section {
-            Section::Cards => CARD_LINE_HEIGHTS[usize::from(self.visit.layout.compact)],
-            _ => 0.0,
+        let is_card = self.visit.lab.presentation().section == Section::Cards;
+        let reserved = if is_card && !self.is_framed() {
+            CARD_LINE_HEIGHT
+        } else {
+            0.0
         };
         let bottom = |selector| {
             let element = browser::element(selector)?;
             Some(element.get_bounding_client_rect().bottom() - top + 2.0)
         };
         let note = bottom(".stage > .note").filter(|_| !self.visit.lab.history().note().is_empty());
-        let bottoms = [bottom(".stage > .rule-off"), note];
+        // In the frame, a chapter has that line where the lab has its tabs.
+        let line =
+            bottom(".stage > .rule-off").filter(|_| !self.is_framed() || !self.visit.lab.is_in_chapter());
+        let bottoms = [line, note];
         bottoms.into_iter().flatten().fold(reserved, f64::max)
+    }
+
+    /// Returns what the controls cover of a stage that has this width.
+    fn insets(&self, width: f64) -> Insets {
+        let (lab, slides) = (&self.visit.lab, self.visit.layout.slides);
+        let (top, bottom) = if self.is_framed() && self.shown.live.is_some() {
+            (zoom() * LIVE_STRIP_HEIGHT, 2.0)
+        } else if self.embed.is_some() || self.is_framed() || self.controls.comparison.is_open() {
+            (2.0, 2.0)
+        } else if self.is_phone_lab() {
+            (PHONE_TOOLBAR_HEIGHT, phone_caption_height(width))
+        } else if is_landscape_phone() && !slides {
+            (52.0, 4.0)
+        } else if slides && !lab.is_in_chapter() {
+            return tour::sentence_insets();
+        } else if self.is_editing() {
+            (12.0, 88.0)
+        } else if lab.is_in_chapter() || self.has_task() {
+            let Insets { top, bottom } = tour::lesson_insets(lab);
+            (
+                if self.has_legend_in_header() {
+                    BARE_TOP_INSET
+                } else {
+                    top
+                },
+                bottom,
+            )
+        } else if self.shown.invariants.has_warning() {
+            // The line about a disabled rule needs extra space.
+            (92.0, 88.0)
+        } else {
+            (54.0, 88.0)
+        };
+        Insets { top, bottom }
+    }
+
+    /// Divides the board's column, which reaches from `top` to the bar. Returns the height of the board.
+    fn place_panel(&self, host: &Element, top: f64) -> Option<f64> {
+        let column = browser::element(".frame-caption")?
+            .get_bounding_client_rect()
+            .bottom()
+            - top;
+        let (zoom, share) = (zoom(), BOARD_HEIGHT_FRACTIONS[usize::from(self.has_tall_panel())]);
+        let board = (zoom * Areas::board_height(self.framing.0 as usize, column / zoom, share)).ceil();
+        // The buttons of the settings stay in place when the number of nodes changes, as long as the rows fit.
+        let above_panel = match self.visit.layout.shows(Panel::Settings) {
+            true => board.max(column * share),
+            false => board,
+        };
+        let main = host.closest(".main").ok()??.unchecked_into::<HtmlElement>();
+        let _ = (main.style()).set_property("--board-height", &(decimal(above_panel, 0) + "px"));
+        Some(board)
     }
 
     pub(super) fn measure(&mut self) -> bool {
@@ -131,71 +183,12 @@ impl App {
             return false;
         };
         self.framing = self.framing();
+        self.caption_fitter.forget();
         if self.visit.layout.is_printing {
             return paper::measure_paper(&mut self.stage);
         }
         let bounds = host.get_bounding_client_rect();
-        // The notice about a disabled rule needs extra space.
-        let off = self.shown.invariants.has_warning();
-        let insets = if self.embed.is_some() || self.is_newcomer() {
-            Insets {
-                top: 2.0,
-                bottom: 2.0,
-            }
-        } else if self.controls.comparison.is_open() {
-            Insets {
-                top: if self.visit.layout.compact { 2.0 } else { 12.0 },
-                bottom: if self.visit.layout.compact { 2.0 } else { 12.0 },
-            }
-        } else if self.is_phone_lab() {
-            Insets {
-                top: PHONE_TOOLBAR_HEIGHT,
-                bottom: phone_caption_height(bounds.width()),
-            }
-        } else if is_landscape_phone() && !self.visit.layout.slides {
-            Insets {
-                top: 52.0,
-                bottom: 4.0,
-            }
-        } else if self.visit.layout.slides && self.has_task() {
-            tour::sentence_insets(self.visit.layout.compact)
-        } else if self.is_editing() {
-            Insets {
-                top: 12.0,
-                bottom: if self.visit.layout.compact {
-                    88.0
-                } else {
-                    zoom() * 114.0
-                },
-            }
-        } else if self.visit.lab.is_in_chapter() || self.has_task() {
-            let insets = tour::lesson_insets(&self.visit.lab, self.visit.layout.compact);
-            Insets {
-                top: if self.has_legend_in_header() {
-                    BARE_TOP_INSET
-                } else {
-                    insets.top * zoom()
-                },
-                ..insets
-            }
-        } else if self.visit.layout.slides {
-            tour::sentence_insets(self.visit.layout.compact)
-        } else if self.visit.layout.compact {
-            Insets {
-                top: if off { 92.0 } else { 54.0 },
-                bottom: 88.0,
-            }
-        } else if is_low() {
-            Insets {
-                top: if self.is_live() { 56.0 } else { 44.0 },
-                bottom: 76.0,
-            }
-        } else {
-            Insets {
-                top: zoom() * if off { 78.0 } else { 56.0 },
-                bottom: zoom() * 114.0,
-            }
-        };
+        let insets = self.insets(bounds.width());
         let insets = Insets {
             top: insets.top.max(self.notes_height(bounds.top())),
             ..insets
@@ -204,30 +197,22 @@ impl App {
         // it, and the drawing would grow with each measurement.
         let height = bounds.height().min(browser::max_stage_height());
         self.controls.comparison.measure(insets);
-        let mut frame = Frame {
-            has_form: self.has_form_on_stage(),
+        let has_column =
+            self.is_framed() && !self.visit.layout.compact && !self.controls.comparison.is_open();
+        let has_panel = has_column && self.has_open_panel();
+        let board = has_panel.then(|| self.place_panel(&host, bounds.top())).flatten();
+        let frame = Frame {
+            below_board: match board {
+                Some(board) => (height - board).max(0.0),
+                None if has_column && !self.is_editing() => zoom() * TABS_HEIGHT,
+                None => 0.0,
+            },
+            has_panel,
+            has_large_cells: self.wants_large_cells(),
             has_switch: self.has_writing_switch(),
             has_caption_below_board: self.is_phone_lab() && is_landscape_phone(),
             grows: self.is_newcomer(),
-            ..Frame::default()
         };
-        if self.has_corner_panel() {
-            let (zoom, share) = (zoom(), BOARD_HEIGHT_FRACTIONS[usize::from(self.has_tall_panel())]);
-            let board = zoom * Areas::board_height(self.framing.0 as usize, height / zoom, share);
-            (frame.panel, frame.zoom) = (
-                Size::new(bounds.width() / 2.0, (height - board).floor()),
-                Some(zoom),
-            );
-            if let Ok(Some(main)) = host.closest(".main") {
-                let style = main.unchecked_into::<HtmlElement>().style();
-                // The buttons of the settings stay in place when the number of nodes changes, as long as the rows fit.
-                let panel = match self.visit.layout.shows(Panel::Settings) {
-                    true => frame.panel.height.min(height * (1.0 - share)),
-                    false => frame.panel.height,
-                };
-                let _ = style.set_property("--panel-height", &(decimal(panel, 0) + "px"));
-            }
-        }
         self.stage
             .resize_with_frame(Size::new(bounds.width(), height), insets, frame)
     }

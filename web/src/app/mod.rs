@@ -6,6 +6,7 @@ mod aside;
 mod commands;
 mod contents;
 mod dialogs;
+mod frame;
 mod frames;
 mod keys;
 mod links;
@@ -53,6 +54,7 @@ use crate::features::tour::state::Tour;
 use crate::features::tour::view::Press;
 use crate::features::why::state::{self as why, Why};
 use crate::stage::{Stage, nouns};
+use crate::ui::frame::CaptionFitter;
 use crate::ui::translation::translatable;
 use raft_lab::modes::presentation::{self, Section};
 use raft_lab::visit::Visit;
@@ -119,6 +121,7 @@ pub struct App {
     frames: FrameLoop,
     /// What the stage was last measured for.
     framing: measure::Framing,
+    caption_fitter: CaptionFitter,
     preferences: Preferences,
     shown: ViewState,
     controls: StageControls,
@@ -184,6 +187,7 @@ impl Component for App {
             stage: Stage::new(),
             frames: FrameLoop::new(link.callback(Msg::Frame)),
             framing: measure::Framing::default(),
+            caption_fitter: CaptionFitter::default(),
             preferences: Preferences::load(),
             shown: ViewState::default(),
             controls: StageControls {
@@ -219,6 +223,9 @@ impl Component for App {
             live: Live::new(start.live, link.callback(Msg::Live)),
             listeners: listen(ctx),
         };
+        let layout = &mut app.visit.layout;
+        layout.keeps_panel_open = storage::keeps_panel_open();
+        layout.is_panel_open |= layout.keeps_panel_open;
         if app.live.is_watching() {
             let visibility = app.visibility();
             app.live.start(&mut app.visit.lab, visibility);
@@ -294,9 +301,10 @@ impl Component for App {
         let has_notes = self.shown.invariants.has_warning() || !self.visit.lab.history().note().is_empty();
         let is_stale = has_notes || self.controls.comparison.is_open() || self.framing() != self.framing;
         if is_stale && self.measure() {
-            // The command form follows the client to its new position.
+            // What lies on the stage follows the nodes to their new positions.
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }
+        self.caption_fitter.fit();
         self.paint(true);
         if is_first {
             first_picture::remove();

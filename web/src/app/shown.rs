@@ -23,6 +23,7 @@ use raft_lab::playback::clock::Speed;
 use raft_narration::story::caption::Caption;
 use raft_narration::story::feed::FeedView;
 use raft_narration::story::step::Step;
+use std::iter::zip;
 use std::mem::discriminant;
 use std::rc::Rc;
 
@@ -92,6 +93,16 @@ impl App {
             self.visit.layout.close_panel();
         }
         task
+    }
+
+    /// Opens a closed panel when a step comes into sight, or an invariant breaks.
+    fn open_panel_for_news(&mut self, shown: &ViewState) {
+        let has_news = |shown: &ViewState| [shown.step.is_some(), shown.invariants.broken() > 0];
+        let is_new = zip(has_news(shown), has_news(&self.shown)).any(|(is, was)| is && !was);
+        let is_wanted = self.is_framed() && !self.visit.lab.is_in_chapter() && !self.visit.layout.slides;
+        if is_new && is_wanted && !self.visit.layout.is_panel_open {
+            self.visit.layout.show(self.visit.layout.home_tab);
+        }
     }
 
     /// Chooses what a screen reader says next.
@@ -198,6 +209,7 @@ impl App {
             shown.table = reuse(&old.table, table(self.visit.lab.cluster()));
             shown.times.table = now;
         }
+        self.open_panel_for_news(&shown);
         self.narrate(&mut shown, now);
         let has_new_rule = self.visit.layout.shows(Panel::Rules)
             && self.panels.rules.follow(&self.visit.lab, shown.caption.event);

@@ -133,7 +133,9 @@ impl App {
             WindowEvent::Address => self.visit.follow_address(),
             WindowEvent::Resized => {
                 let was_compact = std::mem::replace(&mut self.visit.layout.compact, is_compact());
-                return self.measure() || was_compact != self.visit.layout.compact;
+                let has_changed = self.measure();
+                self.caption_fitter.fit();
+                return has_changed || was_compact != self.visit.layout.compact;
             }
             WindowEvent::Measured => {}
             WindowEvent::Visibility => {

@@ -19,7 +19,6 @@ use crate::features::opening::view as opening;
 use crate::features::page::Page;
 use crate::features::paper::state as paper;
 use crate::features::present::state as present;
-use crate::features::remedy::{continue_button, remedy};
 use crate::features::request::Request;
 use crate::features::rules::texts as rules_texts;
 use crate::features::scenes::view as scenes;
@@ -27,11 +26,9 @@ use crate::features::settings::state as settings;
 use crate::features::share::export::clip_view;
 use crate::features::share::moments;
 use crate::features::table::view::ClusterTable;
-use crate::features::timeline::state as timeline;
-use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
 use crate::i18n::{self, language};
-use crate::stage::nouns;
+use crate::ui::frame::Bands;
 use crate::ui::icons::Icon;
 use raft_lab::Selection;
 use raft_lab::command::Command;
@@ -41,7 +38,6 @@ use raft_lab::modes::presentation::Section;
 use raft_lab::visit::layout::{FullPage, StripOf};
 use raft_narration::conditions::deviations::Deviations;
 use raft_narration::conditions::variant::Variant;
-use raft_narration::story::why::Question;
 use yew::prelude::*;
 
 impl App {
@@ -51,6 +47,7 @@ impl App {
             layout: &self.visit.layout,
             facts: self.shown.facts,
             newcomer: self.is_newcomer(),
+            is_framed: self.is_framed(),
             embedded: self.embed.is_some(),
             has_next_card: self.visit.next_card().is_some(),
             address_of: Callback::from(|route| links::address_of(&route)),
@@ -61,13 +58,10 @@ impl App {
     pub(super) fn full_view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page(ctx);
         let link = ctx.link();
-        let time = link.callback(Msg::Timeline);
-        let wide = self.panels.diagram.wide
-            && !self.visit.layout.compact
-            && self.visit.layout.tab == Panel::Spacetime;
+        let wide =
+            self.panels.diagram.wide && self.has_open_panel() && self.visit.layout.shows(Panel::Spacetime);
         let flag = |on: bool| if on { "true" } else { "false" };
         let is_before_fault = page.newcomer && self.shown.opening.is_before_fault;
-        let oncommand = page.on(Request::Command);
         let mut header_facts = self.shown.facts;
         // The header stays above a verdict, whose run has extensions.
         if matches!(
@@ -76,6 +70,9 @@ impl App {
         ) {
             header_facts.noteworthy_variant =
                 header_facts.noteworthy_variant.and(Some(Variant::WithExtensions));
+        } else if page.is_framed {
+            // It stands beside the tabs.
+            header_facts.noteworthy_variant = None;
         }
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
@@ -87,7 +84,7 @@ impl App {
         html! {
             <div class="app" {onclick} key={language() as usize} data-playing={flag(self.visit.lab.playing())} data-compact={flag(self.visit.layout.compact)}
                  data-size={self.visit.lab.cluster().nodes().to_string()} data-has={self.contents()}
-                 data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
+                 data-frame={page.is_framed.then_some("")} data-panel={self.has_open_panel().then_some("")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
                  data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
                 if !self.visit.layout.slides {
@@ -95,17 +92,18 @@ impl App {
                 <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={header_facts}
                         section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
                         hides_share={is_before_fault} has_legend={self.has_legend_in_header()} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
-                        oncommand={oncommand.clone()} />
+                        oncommand={page.on(Request::Command)} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
                 <main class="main">
                     if page.newcomer { { opening::head(page, &self.shown.opening, self.notice_view(ctx)) } }
                     if self.is_editing() && !self.has_panel() { { logs::editor(page.lab, &link.callback(Msg::Given)) } }
+                    // Tab reaches the bar before the nodes.
+                    if page.is_framed { { self.frame_foot(ctx) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
-                        { opening::footer(page, &self.shown.caption, &self.shown.opening) }
                     } else if self.visit.layout.slides {
-                        { self.presented_step(ctx) }
+                        { self.presented_panel(ctx) }
                     } else if self.visit.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
                 </main>
                 if self.has_button_row() {
@@ -118,11 +116,7 @@ impl App {
                         }
                     </div>
                 }
-                if self.has_transport() { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
-                           facts={self.shown.facts} {oncommand} onseek={time.reform(timeline::Msg::Seek)}
-                           onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
-                           onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}
-                           onspeed={time.reform(timeline::Msg::Speed)} lanes={self.controls.comparison.lanes_view(page, &self.shown.lanes)} /> }
+                if self.has_transport() { { self.transport(ctx) } }
                 if self.visit.layout.is_printing { { paper::view(&self.visit.lab, self.rules_off(None)) } }
                 { self.full_page_view(ctx).unwrap_or_default() }
                 { self.overlay_view(ctx) }
@@ -133,12 +127,12 @@ impl App {
         }
     }
 
-    /// Returns `true` if the page has the bar with the timeline. Chapters and the opening have controls of their own.
+    /// Returns `true` if the timeline has a row of its own, as on a phone. Chapters have controls of their own.
     fn has_transport(&self) -> bool {
         !self.visit.lab.is_in_chapter()
             && !self.visit.layout.slides
             && !self.is_editing()
-            && !self.is_newcomer()
+            && !self.is_framed()
     }
 
     /// Returns `true` if the page shows a row of buttons below the stage. Only the phone layout has one. In the lab it has
@@ -153,43 +147,16 @@ impl App {
 
     fn stage_view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page(ctx);
-        let caption = &self.shown.caption;
-        let tool = |command, icon| {
-            html! {
-                <CommandButton {command} icon={Some(icon)} facts={self.shown.facts} class="tool"
-                               onclick={page.on(Request::Command)} />
-            }
-        };
-        let newcomer = self.is_newcomer();
-        let live = self.shown.live.as_ref();
-        let section = self.visit.lab.presentation().section;
-        let scenes = section == Section::Lab && !self.controls.comparison.is_open() && live.is_none();
         let is_phone_lab = self.is_phone_lab();
         let has_message_buttons = is_phone_lab && self.shown.facts.message;
         html! {
             <section class="stage" id="stage" tabindex="-1" aria-label={i18n::STAGE.now()}
                      data-view={if self.preferences.table { "table" } else { "ring" }}>
-                if !present::is_inert(page) && !newcomer && !self.is_editing() {
-                <div class="stage-tools" inert={has_message_buttons}>
-                    if let Some(view) = live { { self.live_banner(ctx, view) } }
-                    if scenes { { scenes::row(page, self.controls.scenes.current(&self.visit.lab)) } }
-                    if section == Section::Logs { { logs::proof_buttons(page) } }
-                    if !self.visit.layout.compact && tour::has_form(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
-                    <div class="tools">
-                        // The row already has a button that splits the network.
-                        if !scenes && section != Section::Logs && !self.visit.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
-                        if self.shown.facts.has_faulty_node && Command::RepairAll.available(&self.shown.facts) && section != Section::Logs {
-                            <CommandButton command={Command::RepairAll} icon={Some(Icon::Heal)} facts={self.shown.facts} onclick={page.on(Request::Command)}
-                                           class="scene strong" />
-                        } else if self.shown.facts.cut && section != Section::Logs {
-                            // A lesson has a strong button of its own.
-                            <CommandButton command={Command::HealAll} icon={Some(Icon::Heal)} facts={self.shown.facts} onclick={page.on(Request::Command)}
-                                           class={classes!("scene", (!self.shown.facts.in_lesson).then_some("strong"))} />
-                        }
-                        if is_phone_lab && !has_message_buttons { { self.sheet_button(ctx, "tool") } }
-                        if !self.has_legend_in_header() { { tool(Command::Legend, Icon::Legend) } }
-                    </div>
-                </div>
+                if present::is_inert(page) || self.is_editing() {
+                } else if !page.is_framed {
+                    { self.toolbar(ctx, has_message_buttons) }
+                } else if let Some(view) = &self.shown.live {
+                    <div class="stage-tools">{ self.live_banner(ctx, view) }</div>
                 }
                 if is_phone_lab {
                     <div class="handy over-toolbar">
@@ -211,28 +178,42 @@ impl App {
                 if self.is_interactive() && !self.preferences.table && !self.is_editing() { { self.controls.popovers.view(page, &self.stage) } }
                 if self.preferences.table { { self.table_view(ctx) } }
                 <div class="stage-foot">
-                    if self.visit.lab.history().compared().is_some() { { branches::difference_view(page) } }
-                    if let Some(led) = self.lesson_view(ctx) { { led } } else if self.visit.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
-                    <div class="caption" data-caption="">
-                        <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
-                        <p class="caption-why">
-                            { nouns::sentence(&caption.marked[1]) }
-                            { remedy(page, caption.remedy.as_ref()) }
-                            if caption.waits { { continue_button(page) } }
-                            if let Some(event) = caption.explained {
-                                <button type="button" class="why-link" data-command="why-caption" data-why={event.0.to_string()}>
-                                    { i18n::WHY_BUTTON.now() }
-                                </button>
-                            }
-                        </p>
-                        { self.step_opener(ctx) }
-                    </div>
+                    if !page.is_framed {
+                        if self.visit.lab.history().compared().is_some() { { branches::difference_view(page) } }
+                        if let Some(lesson) = self.lesson_view(ctx, Bands::default()) {
+                            { lesson }
+                        } else if self.visit.layout.slides { { embed::plain_caption(&self.shown.caption) } } else { { self.lab_caption(ctx) } }
                     }
                     if let Some(seconds) = self.shown.clip.filter(|_| !self.has_button_row()) { { clip_view(page, seconds) } }
-                    if self.visit.layout.slides { { self.notice_view(ctx) }{ present::bar(page, &self.frames.head) } }
+                    if self.visit.layout.slides { { self.notice_view(ctx) } }
+                    if self.visit.layout.slides && !page.is_framed { { present::bar(page, &self.frames.head) } }
                 </div>
                 if present::is_inert(page) { { embed::node_list(&self.shown.table) } }
             </section>
+        }
+    }
+
+    /// Renders the buttons above the stage of a phone.
+    fn toolbar(&self, ctx: &Context<Self>, is_covered: bool) -> Html {
+        let page = &self.page(ctx);
+        let is_proof = self.visit.lab.presentation().section == Section::Logs;
+        let button = |command, icon, class: Classes| {
+            html! { <CommandButton {command} icon={Some(icon)} facts={self.shown.facts} {class} onclick={page.on(Request::Command)} /> }
+        };
+        html! {
+            <div class="stage-tools" inert={is_covered}>
+                if let Some(view) = &self.shown.live { { self.live_banner(ctx, view) } }
+                if self.has_scenes() { { scenes::row(page, self.controls.scenes.current(&self.visit.lab)) } }
+                if is_proof { { logs::proof_buttons(page) } }
+                <div class="tools">
+                    if let Some(command) = self.undoing_command().filter(|_| !is_proof) {
+                        // A lesson has a strong button of its own.
+                        { button(command, Icon::Heal, classes!("scene", (!self.shown.facts.in_lesson).then_some("strong"))) }
+                    }
+                    if self.is_phone_lab() && !is_covered { { self.sheet_button(ctx, "tool") } }
+                    if !self.has_legend_in_header() { { button(Command::Legend, Icon::Legend, classes!("tool")) } }
+                </div>
+            </div>
         }
     }
 
@@ -244,9 +225,9 @@ impl App {
         }
     }
 
-    /// Renders the panel of the open lesson, below the stage.
-    fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
-        (self.shown.lesson.as_ref()?).view(&self.page(ctx), &self.shown.caption, &self.tour)
+    /// Renders what the open lesson has below the stage.
+    pub(super) fn lesson_view(&self, ctx: &Context<Self>, of_lab: Bands) -> Option<Html> {
+        (self.shown.lesson.as_ref()?).view(&self.page(ctx), &self.shown.caption, &self.tour, of_lab)
     }
 
     /// Renders the line that says how this Raft differs from the paper's.
@@ -330,7 +311,7 @@ impl App {
     pub(super) fn embedded_view(&self, ctx: &Context<Self>, embedded: &Embedded) -> Html {
         let page = &self.page(ctx);
         let controls = embedded.controls;
-        let lesson = self.lesson_view(ctx).filter(|_| controls);
+        let lesson = self.lesson_view(ctx, Bands::default()).filter(|_| controls);
         let hands_on = controls && embed_lesson::is_hands_on(&self.visit.lab);
         let has_bar = controls && !self.visit.lab.is_in_chapter();
         html! {

@@ -13,6 +13,7 @@ const LANGUAGE_KEY: &str = "raftarium.language";
 const SINGLE_KEYS_KEY: &str = "raftarium.letters";
 const NARRATION_KEY: &str = "raftarium.narration";
 const VIEW_KEY: &str = "raftarium.view";
+const PANEL_KEY: &str = "raftarium.panel";
 const TRIAL_KEY: &str = "raftarium.bet";
 const RULE_DRAFT_KEY: &str = "raftarium.rule-draft";
 /// Storage key of the run that net.js asks the page to reopen after a crash.
@@ -147,6 +148,14 @@ pub fn table_view() -> bool {
 
 pub fn save_table_view(table: bool) {
     write(VIEW_KEY, Some(if table { "table" } else { "ring" }));
+}
+
+pub fn keeps_panel_open() -> bool {
+    read(PANEL_KEY).as_deref() == Some("open")
+}
+
+pub fn save_keeps_panel_open(is_open: bool) {
+    write(PANEL_KEY, is_open.then_some("open"));
 }
 
 /// Returns the run to reopen after a crash and removes it from storage, because it might crash the page

@@ -29,9 +29,9 @@ pub fn is_landscape_phone() -> bool {
     browser::matches("(640px <= width < 960px) and (height < 480px)")
 }
 
-/// Returns `true` if the lab's toolbar and caption give up their margins. app/low.css has the same query.
-pub fn is_low() -> bool {
-    browser::matches("(height < 620px)")
+/// Returns `true` if the bar has room for all actions of the lab. app/frame.css has the same numbers.
+pub fn has_wide_bar() -> bool {
+    !is_compact() && browser::matches("(width >= 960px), (height >= 700px)")
 }
 
 /// Returns the scale of the controls, which are larger in a large window. app/large.css has the same numbers.

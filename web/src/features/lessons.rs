@@ -1,4 +1,4 @@
-//! The list of the lessons' features. The shell asks it for the panel below the stage.
+//! The list of the lessons' features. The shell asks it for what is below the stage.
 
 use crate::features::challenges::controls as challenge;
 use crate::features::page::Page;
@@ -6,6 +6,7 @@ use crate::features::practice;
 use crate::features::present::state as present;
 use crate::features::tour::announcement::announcement;
 use crate::features::tour::state::Tour;
+use crate::ui::frame::Bands;
 use raft_lab::modes::practice::RoundView;
 use raft_lab::{Lab, LessonPosition};
 use raft_narration::story::caption::Caption;
@@ -30,10 +31,11 @@ impl LessonPanel {
         })
     }
 
-    pub fn view(&self, page: &Page, caption: &Caption, tour: &Tour) -> Option<Html> {
+    /// `of_lab` has the controls that a lesson may take over from the lab: pause, the timeline and the command field.
+    pub fn view(&self, page: &Page, caption: &Caption, tour: &Tour, of_lab: Bands) -> Option<Html> {
         match self {
-            Self::Chapter(at) => tour.view(page, at, present::leave_button),
-            Self::Challenge(at) => challenge::view(page, at, &tour.onpress()),
+            Self::Chapter(at) => tour.view(page, at, present::leave_button, of_lab.actions),
+            Self::Challenge(at) => challenge::view(page, at, &tour.onpress(), of_lab),
             Self::Practice(round) => Some(practice::view::view(page, round, caption, &tour.onpress())),
         }
     }

@@ -17,6 +17,8 @@ pub struct Page<'a> {
     pub facts: Facts,
     /// `true` while most controls are hidden from a first-time visitor.
     pub newcomer: bool,
+    /// `true` if the caption and the bar are those of the frame.
+    pub is_framed: bool,
     /// `true` if this page is embedded in another one.
     pub embedded: bool,
     /// `true` if a card is open, and another one follows it.

@@ -1,6 +1,6 @@
 //! Switches between the panels and handles the controls of the story.
 
-use crate::browser;
+use crate::browser::{self, storage};
 use crate::features::layout::{Layout, Panel};
 use crate::features::request::{Reply, Request};
 use raft_lab::{Lab, Selection};
@@ -18,6 +18,12 @@ pub enum Msg {
 }
 
 pub fn update(msg: Msg, lab: &mut Lab, layout: &mut Layout) -> Reply {
+    let is_closing = matches!(msg, Msg::Close) && !layout.shows(Panel::Legend) && !lab.is_in_lesson();
+    let is_opening = matches!(msg, Msg::Tab(_)) && !layout.is_panel_open && !lab.is_in_lesson();
+    if !layout.compact && (is_closing || is_opening) {
+        layout.keeps_panel_open = is_opening;
+        storage::save_keeps_panel_open(is_opening);
+    }
     match msg {
         Msg::Tab(Panel::Feed) if lab.narration().feed_details() => {
             lab.show_details(false);
@@ -52,21 +58,24 @@ pub fn reveal_step(lab: &mut Lab, layout: &mut Layout) {
     };
     if is_outdated && !layout.compact {
         lab.change(|parts, _| parts.selected.forget_why());
-        layout.close_panel();
+        layout.show(layout.home_tab);
     }
     if let Some(story) = browser::element(".panel > .scroll").filter(|_| layout.shows(Panel::Feed)) {
         story.set_scroll_top(0);
     }
 }
 
-/// Selects an element and shows its details. `None` clears the selection and returns to the story.
+/// Selects an element, and shows its details where there is room. `None` clears the selection and leaves them.
 pub fn select(selection: Option<Selection>, lab: &mut Lab, layout: &mut Layout) {
     // Close the open explanation. Otherwise, the inspector would show it instead of the selection.
     lab.change(|parts, _| parts.selected.forget_why());
     lab.select(selection);
-    layout.tab = if selection.is_some() {
-        Panel::Inspector
+    if selection.is_some() {
+        layout.tab = Panel::Inspector;
+        layout.is_panel_open |= !lab.is_in_opening() && !lab.is_in_chapter();
+    } else if layout.tab != layout.home_tab && !layout.compact {
+        layout.close_panel();
     } else {
-        layout.home_tab
-    };
+        layout.tab = layout.home_tab;
+    }
 }

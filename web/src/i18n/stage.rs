@@ -159,7 +159,6 @@ pub fn lost_message(message: &str, why: LossReason) -> String {
 // ---- client ----
 
 pub const COMMAND_FIELD: Text = Text::new("Command for the cluster", "Befehl für den Cluster");
-pub const COMMAND_EXAMPLE: Text = Text::same("set x 5");
 pub const DELETE_NEEDS_KEY: Text = Text::new(
     "Name the key to delete, for example: delete x.",
     "Gib an, was gelöscht werden soll, etwa: delete x.",

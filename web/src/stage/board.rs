@@ -62,7 +62,7 @@ pub(crate) struct BoardSvg {
     large_cells: LargeCells,
     source: LastDrawn<TableCacheKey>,
     /// What the caption is about, and which signs it leaves out.
-    subject: LastDrawn<(About, [Marked; 2], [bool; 5])>,
+    subject: LastDrawn<(About, [Marked; 2], [bool; 6])>,
     /// The given logs that are drawn. A fingerprint does not cover them.
     given: Option<given::Table>,
     /// The cell that the Tab key reaches.
@@ -147,11 +147,11 @@ impl BoardSvg {
         self.table.comparison.as_ref()?.append
     }
 
-    /// Draws the board into `area`.
+    /// Draws the board into `area`. With `wants_large_cells`, it has those of the opening while they suffice.
     pub(crate) fn paint(
         &mut self,
         (cluster, scene, focus): (&Cluster, &Scene, &Focus),
-        area: Rect,
+        (area, wants_large_cells): (Rect, bool),
         selection: Option<Selection>,
         is_animated: bool,
     ) {
@@ -172,6 +172,7 @@ impl BoardSvg {
             scene.repairs.is_empty(),
             scene.step.is_some(),
             scene.is_opening,
+            wants_large_cells,
         ];
         let subject = (scene.about.clone(), scene.sentences.clone(), hidden);
         let has_other_subject = self.subject.changes_to(subject);
@@ -183,10 +184,14 @@ impl BoardSvg {
             return;
         }
         let rows = scene.nodes.len() - scene.retired.len();
-        let mut grid = match scene.is_opening {
-            true if self.large_cells.suffice(cluster) => Grid::large(area, rows),
-            true => Grid::with_wide_tiles(area, rows),
-            false => Grid::new(area, rows),
+        let is_large = self.large_cells.suffice(cluster)
+            && (scene.is_opening
+                || wants_large_cells && !scene.is_lesson && Grid::has_room_for_large(area, rows));
+        let mut grid = match (is_large, scene.is_opening) {
+            (true, _) => Grid::large(area, rows),
+            (false, true) => Grid::with_wide_tiles(area, rows),
+            (false, false) if wants_large_cells && scene.is_lesson => Grid::with_high_rows(area, rows),
+            (false, false) => Grid::new(area, rows),
         };
         // The tapes of real nodes do not contain their state machines.
         if cluster.is_real() {

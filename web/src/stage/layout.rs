@@ -1,4 +1,4 @@
-//! The layout of the network: the nodes on a ring with their labels, and the client with its command field.
+//! The layout of the network: the nodes on a ring with their labels, and the client.
 //! If the network is split, each group of connected nodes has an area of its own, called an island.
 //!
 //! The layout depends only on the number of nodes, the areas of the stage and the islands. The search starts
@@ -31,10 +31,6 @@ const CROWN_HEIGHT: f64 = 15.0;
 const MARGIN: f64 = 10.0;
 /// Free space between two elements.
 const GAP: f64 = 6.0;
-/// In a lower network, the nodes go beside the client's controls rather than below them.
-const LOW_BELOW_HEIGHT: f64 = 380.0;
-/// From this height, a ring below the client's field is still large enough.
-const CENTRED_FROM_HEIGHT: f64 = 320.0;
 
 /// The number of page pixels per stage pixel. It is above 1 on large pages, where everything is drawn larger.
 pub fn scale(page: Size) -> f64 {
@@ -69,8 +65,6 @@ pub struct Layout {
     pub nodes: Vec<Position>,
     pub client: Position,
     pub client_radius: f64,
-    /// The area of the client's command field, or `None` if the field is elsewhere on the page.
-    pub form: Option<Rect>,
     /// The area of the switch "keep writing", if the page shows it.
     pub switch: Option<Rect>,
     port: Option<Point>,
@@ -167,7 +161,7 @@ impl Layout {
                     let attempt = |&(clearance, shape): &(Clearance, Shape)| {
                         Self::of(plan(label_detail, radius, shape), size, areas, groups, clearance)
                     };
-                    let mut attempts = Self::attempts(areas, !groups.is_empty()).iter().map(attempt);
+                    let mut attempts = Self::attempts(!groups.is_empty()).iter().map(attempt);
                     if let Some(layout) = attempts.find(|layout| layout.first_problem().is_none()) {
                         return layout;
                     }
@@ -184,40 +178,13 @@ impl Layout {
         )
     }
 
-    /// The arrangements to try, best first. Those that keep the ring in the middle, above the caption, come before
-    /// those that push it aside.
-    fn attempts(areas: Areas, is_split: bool) -> &'static [(Clearance, Shape)] {
-        use Clearance::{BelowBody, BelowLabel, BesideForm, BesideLabel, BesideLabelBelowBody};
-        use Shape::{Round, Stacked, Wide};
-        let height = areas.network.height();
-        let is_low = areas.has_form && areas.has_switch && height < LOW_BELOW_HEIGHT;
-        match (is_split, is_low) {
-            (false, false) => &[(Clearance::None, Wide), (BelowBody, Wide), (BelowLabel, Wide)],
-            (false, true) if height >= CENTRED_FROM_HEIGHT => &[
-                (Clearance::None, Wide),
-                (Clearance::None, Round),
-                (BelowBody, Wide),
-                (BelowBody, Round),
-                (BesideLabel, Wide),
-                (BesideForm, Wide),
-                (BesideLabelBelowBody, Wide),
-                (BelowLabel, Wide),
-            ],
-            (false, true) => &[
-                (Clearance::None, Wide),
-                (Clearance::None, Round),
-                (BesideLabel, Wide),
-                (BesideForm, Wide),
-                (BelowBody, Wide),
-                (BesideLabelBelowBody, Wide),
-                (BelowLabel, Wide),
-            ],
-            (true, false) => &[(BelowLabel, Wide), (BelowLabel, Stacked)],
-            (true, true) => &[
-                (BelowLabel, Wide),
-                (BesideLabelBelowBody, Wide),
-                (BesideLabelBelowBody, Stacked),
-            ],
+    /// The arrangements to try, best first.
+    const fn attempts(is_split: bool) -> &'static [(Clearance, Shape)] {
+        use Clearance::{BelowBody, BelowLabel};
+        use Shape::{Stacked, Wide};
+        match is_split {
+            false => &[(Clearance::None, Wide), (BelowBody, Wide), (BelowLabel, Wide)],
+            true => &[(BelowLabel, Wide), (BelowLabel, Stacked)],
         }
     }
 
@@ -275,7 +242,6 @@ impl Layout {
                 label: corner.label,
             },
             client_radius: corner.body.height() / 2.0,
-            form: corner.form,
             switch: corner.switch,
             port: corner.port,
             second_client,
@@ -286,11 +252,7 @@ impl Layout {
     /// The place of the first client, or of the second if it is shown.
     pub fn client_place(&self, is_second: bool) -> ClientPlace {
         let body = self.client_body();
-        // From the box's side, the line would run under the command field.
-        let corner = match self.form {
-            Some(_) => Point::new(body.right - self.client_radius, body.bottom),
-            None => Point::new(body.right - GAP / 2.0, body.bottom - GAP),
-        };
+        let corner = Point::new(body.right - GAP / 2.0, body.bottom - GAP);
         self.second_client.filter(|_| is_second).unwrap_or(ClientPlace {
             body,
             label: self.client.label,
@@ -390,7 +352,6 @@ impl Layout {
         let client = [
             Some(self.client_body()),
             Some(self.client.label),
-            self.form.map(|form| form.grown(2.0 * GAP)),
             self.switch,
             self.second_client.map(|second| second.body.and(second.label)),
         ];

@@ -236,7 +236,7 @@ impl Stage {
     /// Sets the size of the stage and of what the page puts on it, in page pixels. Returns true if anything
     /// changed.
     pub fn resize_with_frame(&mut self, size: Size, insets: Insets, frame: Frame) -> bool {
-        let scale = frame.zoom.unwrap_or_else(|| layout::scale(size));
+        let scale = layout::scale(size);
         let of = |length: f64| length / scale;
         let (size, insets) = (
             Size::new(of(size.width), of(size.height)),
@@ -245,8 +245,8 @@ impl Stage {
                 bottom: of(insets.bottom),
             },
         );
-        let panel = Size::new(of(frame.panel.width), of(frame.panel.height));
-        let frame = Frame { panel, ..frame };
+        let below_board = of(frame.below_board);
+        let frame = Frame { below_board, ..frame };
         if (self.layout.size, self.insets, self.page_frame, self.scale) == (size, insets, frame, scale) {
             return false;
         }
@@ -308,7 +308,7 @@ impl Stage {
     /// of each client is next to it.
     fn compute_layout(&self, count: usize, size: Size) -> Layout {
         let mut areas = Areas::new(count, size, self.insets, self.page_frame);
-        if self.focus.hides(Sign::Logs) {
+        if self.focus.hides(Sign::Logs) && !self.page_frame.has_panel {
             areas = areas.without_board(size);
         }
         areas.has_second_client = self.second_client.is_some();
@@ -448,7 +448,7 @@ impl Stage {
         // The board comes first, because it may give a new term another colour.
         (self.board).paint(
             (cluster, scene, &self.focus),
-            self.layout.areas.board,
+            (self.layout.areas.board, self.page_frame.has_large_cells),
             selection,
             !self.still,
         );

@@ -5,6 +5,7 @@ pub mod cards_page;
 pub mod clauses;
 pub mod dialogs;
 pub mod focus;
+pub mod frame;
 pub mod geometry;
 pub mod icons;
 pub mod keys;

@@ -86,6 +86,10 @@ pub struct Layout {
     pub tab: Panel,
     /// The tab to which closing another one returns.
     pub home_tab: Panel,
+    /// `false` while only the tabs of the panel are in sight.
+    pub is_panel_open: bool,
+    /// `true` if the user has opened the panel with a tab, and has not closed it since.
+    pub keeps_panel_open: bool,
     pub sheet: Option<Panel>,
     /// `true` if the user has asked for the sheet's panel by name, and not for a step in it.
     pub sheet_has_tabs: bool,
@@ -103,6 +107,8 @@ impl Layout {
             overlay: None,
             tab: Panel::Feed,
             home_tab: Panel::Feed,
+            is_panel_open: false,
+            keeps_panel_open: false,
             sheet: None,
             sheet_has_tabs: false,
             rule: None,
@@ -113,7 +119,7 @@ impl Layout {
         if self.compact {
             self.sheet == Some(panel)
         } else {
-            self.tab == panel
+            self.is_panel_open && self.tab == panel
         }
     }
 
@@ -122,13 +128,23 @@ impl Layout {
             self.sheet = Some(panel);
             self.sheet_has_tabs = false;
         } else {
-            self.tab = panel;
+            (self.tab, self.is_panel_open) = (panel, true);
         }
     }
 
-    /// Returns to the story or the task, or on a phone closes the sheet.
+    /// Returns to the task, or to the story if the user keeps it open. Otherwise closes the panel or the sheet.
     pub const fn close_panel(&mut self) {
         (self.tab, self.sheet) = (self.home_tab, None);
+        self.is_panel_open = self.keeps_panel_open || matches!(self.tab, Panel::Task);
+    }
+
+    /// Follows the beginning or the end of a challenge, unless another tab is in use.
+    pub(super) fn set_home(&mut self, home: Panel) {
+        let old = std::mem::replace(&mut self.home_tab, home);
+        if old != home && (self.tab == old || !self.is_panel_open) {
+            self.tab = home;
+            self.is_panel_open = self.keeps_panel_open || home == Panel::Task;
+        }
     }
 
     /// Shows a panel. If it is already open as a sheet or is the legend, closes it.

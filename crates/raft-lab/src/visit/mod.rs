@@ -309,10 +309,7 @@ impl Visit {
         layout
             .full_page
             .take_if(|page| *page == FullPage::Strip(StripOf::Table) && lab.modes().logs().is_none());
-        let home = home_tab(lab);
-        if std::mem::replace(&mut layout.home_tab, home) == layout.tab {
-            layout.tab = home;
-        }
+        layout.set_home(home_tab(lab));
         // The program that serves the page has not said yet what it shows.
         let awaits_report = self.lab.modes().real.is_live() && !self.lab.cluster().is_real();
         if self.pending.is_none() && !awaits_report {

@@ -254,11 +254,12 @@ impl Visit {
     /// Opens what is on top of the place.
     fn show(&mut self, route: Route) {
         let (lab, layout) = (&mut self.lab, &mut self.layout);
-        layout.home_tab = home_tab(lab);
-        layout.tab = match route.tab {
-            Some(Panel::Feed) => layout.home_tab,
-            tab => tab.unwrap_or(layout.tab),
-        };
+        layout.set_home(home_tab(lab));
+        match route.tab {
+            Some(Panel::Feed) => layout.close_panel(),
+            Some(tab) => (layout.tab, layout.is_panel_open) = (tab, true),
+            None => {}
+        }
         (layout.slides, layout.rule, layout.sheet) =
             (route.slides, route.rule, route.sheet.filter(|_| layout.compact));
         // A passing notice is about the run, which a list hides.
@@ -290,7 +291,7 @@ impl Visit {
         if let Some(edit) = lab.cluster().edits().next().filter(|_| loaded.is_some()) {
             layout.rule.get_or_insert(edit.rule());
             if layout.tab == Panel::Feed {
-                layout.tab = Panel::Rules;
+                (layout.tab, layout.is_panel_open) = (Panel::Rules, true);
             }
         }
     }

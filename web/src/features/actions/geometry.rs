@@ -1,30 +1,12 @@
-//! Areas of the stage in pixels, for placing cards and the command form.
+//! Areas of the stage in pixels, for placing cards.
 
-use crate::features::actions::form::FormArea;
 use crate::features::actions::place::Surroundings;
-use crate::features::page::Page;
 use crate::stage::Stage;
 use crate::stage::layout::Position;
 use crate::ui::geometry::{Point, Rect};
-use raft_lab::command::Command;
 
 /// Height and half the width of the crown above a leader, in stage coordinates.
 const CROWN_SIZE: (f64, f64) = (16.0, 14.0);
-
-/// Area for the command form; `None` if it is hidden or does not fit.
-pub(super) fn form_area(page: &Page, stage: &Stage) -> Option<FormArea> {
-    if page.lab.is_narrated() || Command::Write.refusal(&page.facts).is_some() {
-        return None;
-    }
-    let layout = stage.layout();
-    let field = layout.form?;
-    let pixels = to_pixels(stage, field);
-    Some(FormArea {
-        field: pixels,
-        label: to_pixels(stage, layout.client.label),
-        scale: pixels.width() / field.width(),
-    })
-}
 
 /// Areas to consider when placing a node's card.
 pub(super) fn around(stage: &Stage, of: &Position) -> Surroundings {

@@ -33,8 +33,6 @@ pub struct HintsProps {
     pub first: bool,
     /// True if a line across the stage splits the network.
     pub has_wall: bool,
-    /// True if the page uses its layout for phones.
-    pub compact: bool,
     /// The centres of the nodes, in pixels; empty while they move.
     pub nodes: Vec<Point>,
 }
@@ -96,9 +94,7 @@ pub fn Hints(props: &HintsProps) -> Html {
         <>
             if let Some(text) = text { <p ref={hint} class="hint" translate="no" aria-hidden="true" data-hint="">{ for message.iter().map(|message| with_capital(message) + ". ") }{ text }</p> }
             if props.first && props.can_cut && !*clicked {
-                <p class="first-click" data-first-click="">
-                    { if props.compact { texts::FIRST_TAP } else { texts::FIRST_CLICK }.now() }
-                </p>
+                <p class="first-click" data-first-click="">{ texts::FIRST_TAP.now() }</p>
             } else if props.first && props.can_cut && !*dragged {
                 <p class="first-click" data-first-drag="">{ texts::FIRST_DRAG.now() }</p>
             }

@@ -1,8 +1,7 @@
-//! Actions on the stage: menus of nodes, cards of messages, tooltips for links, the command form, and a selector
+//! Actions on the stage: menus of nodes, cards of messages, tooltips for links, and a selector
 //! for the nodes on each side of a partition.
 
 pub mod card;
-pub mod form;
 mod geometry;
 pub mod hint;
 mod menu;

@@ -25,10 +25,6 @@ pub fn cut_link_to(node: Letter) -> String {
 
 // ---- hints on links ---------------------------------------------------------------------------------------
 
-pub const FIRST_CLICK: Text = Text::new(
-    "Click a node to stop it, or a link to cut it.",
-    "Ein Klick stoppt einen Knoten oder trennt eine Verbindung.",
-);
 pub const FIRST_TAP: Text = Text::new(
     "Tap a node to stop it, or a link to cut it.",
     "Antippen stoppt Knoten und trennt Verbindungen.",

@@ -1,9 +1,8 @@
-//! Renders the actions on the stage: the open menu or card, hints, the command form and the sides of a partition.
+//! Renders the actions on the stage: the open menu or card, hints and the sides of a partition.
 
 use crate::browser;
 use crate::features::actions::card::Card;
-use crate::features::actions::form::FormPosition;
-use crate::features::actions::geometry::{around, form_area, stage_surroundings, to_pixels};
+use crate::features::actions::geometry::{around, stage_surroundings, to_pixels};
 use crate::features::actions::hint::Hints;
 use crate::features::actions::menu_button::MenuButton;
 use crate::features::actions::place::Surroundings;
@@ -26,10 +25,10 @@ use yew::prelude::*;
 const SIDE_RING_OFFSET: f64 = 5.0;
 
 impl Popovers {
-    /// Renders the cards, hints and forms on the stage.
+    /// Renders the cards and hints on the stage.
     pub fn view(&self, page: &Page, stage: &Stage) -> Html {
         if self.resume_after_choosing.is_some() {
-            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_area(page, stage)} /></> };
+            return self.sides_view(page, stage);
         }
         let can_act = !page.lab.is_narrated();
         let cut = page.lab.cluster().links().filter(|link| link.cut);
@@ -40,8 +39,7 @@ impl Popovers {
             <>
                 if can_act { { self.actions_view(page, stage) } }
                 <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {can_cut} {nodes} has_wall={page.lab.history().wall().is_some()}
-                       first={!page.lab.is_in_lesson() && !page.newcomer && !page.lab.modes().real.controls_real_cluster()} compact={page.layout.compact} />
-                <FormPosition room={form_area(page, stage)} />
+                       first={!page.is_framed && !page.lab.is_in_lesson() && !page.lab.modes().real.controls_real_cluster()} />
             </>
         }
     }

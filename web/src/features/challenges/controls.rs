@@ -4,8 +4,9 @@ use crate::features::challenges::{task, texts};
 use crate::features::page::Page;
 use crate::features::request::Request;
 use crate::features::tour::texts as tour_texts;
-use crate::features::tour::view::{Press, button};
+use crate::features::tour::view::{Press, button, lesson_classes};
 use crate::i18n;
+use crate::ui::frame::Bands;
 use crate::ui::icons::Icon;
 use crate::ui::keys::target;
 use raft_lab::command::Command;
@@ -25,7 +26,7 @@ pub fn prefers_links(lab: &Lab) -> bool {
 }
 
 /// Returns `None` if no challenge is open. Where the page has no side panel, the task follows the controls.
-pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Option<Html> {
+pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>, of_lab: Bands) -> Option<Html> {
     let game = page.lab.modes().challenge()?;
     let (referee, number) = (game.referee(), game.number());
     let (challenge, (verdict, moves), playing) = (referee.challenge(), at.verdict?, page.facts.playing);
@@ -84,23 +85,31 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>) -> Opti
     } else {
         ("course-show", tour_texts::SHOW_ME, Press::Show)
     };
-    Some(html! {
-        <div class="course" data-challenge={challenge.name.clone()} data-verdict={state}>
-            <p class={classes!("course-news", is_won.then_some("course-solved"))} data-standing="" aria-live={if step.is_some() { "off" } else { "polite" }}>
-                if is_won { { Icon::Tick.html() } }
-                { says }
-            </p>
-            <div class="course-buttons">
-                <button type="button" class="button" data-command="course-undo" disabled={!can_undo}
-                        onclick={onpress.reform(|_| Press::Undo)}>{ texts::UNDO.now() }</button>
-                { main }
-                { button(name, label, "", press, onpress) }
-            </div>
-            if page.layout.compact || page.layout.slides || page.embedded {
-                <div class="scroll">{ task::view(page, onpress) }</div>
-            }
-        </div>
-    })
+    let help = button(name, label, "", press, onpress);
+    let undo = html! {
+        <button type="button" class="button" data-command="course-undo" disabled={!can_undo}
+                onclick={onpress.reform(|_| Press::Undo)}>{ texts::UNDO.now() }</button>
+    };
+    let news = html! {
+        <p class={classes!("course-news", is_won.then_some("course-solved"))} data-standing="" aria-live={if step.is_some() { "off" } else { "polite" }}>
+            if is_won { { Icon::Tick.html() } }
+            { says }
+        </p>
+    };
+    let content = if page.is_framed {
+        let actions = html! { <>{ of_lab.actions.clone() }{ undo }{ help }{ main }</> };
+        Bands {
+            actions,
+            caption: news,
+            ..of_lab
+        }
+        .html()
+    } else {
+        html! { <>{ news }<div class="course-buttons">{ undo }{ main }{ help }</div><div class="scroll">{ task::view(page, onpress) }</div></> }
+    };
+    Some(
+        html! { <div class={lesson_classes(page.is_framed)} data-challenge={challenge.name.clone()} data-verdict={state}>{ content }</div> },
+    )
 }
 
 /// Takes the focus from a button that a pointer has pressed, so that Space runs time instead of repeating a move.

@@ -64,6 +64,10 @@ pub fn view(page: &Page, onpress: &Callback<Press>) -> Html {
                 if is_playing && !page.embedded && challenge.allowed.contains(&Kind::Members) {
                     { for MEMBER_COMMANDS.map(|command| command_button(page, command, "")) }
                 }
+                if is_playing && page.is_framed && !page.layout.slides && challenge.allowed.contains(&Kind::Cut) {
+                    { command_button(page, Command::Partition, "") }
+                    if page.facts.cut { { command_button(page, Command::HealAll, "") } }
+                }
                 { button("course-again", tour_texts::AGAIN, "quiet-button", Press::TryAgain, onpress) }
                 if !page.embedded {
                     { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Section(Section::Challenge), onpress) }

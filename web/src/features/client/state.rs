@@ -6,10 +6,10 @@ use crate::features::client::notation::expand_command;
 use crate::features::client::submit::{SubmitForm, close_popup};
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
-use crate::i18n;
 use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
+use raft_lab::modes::opening::next_write;
 use raft_narration::topology::recipient::Recipient;
 use raft_sim::{NodeId, letter};
 use wasm_bindgen::JsCast;
@@ -25,7 +25,7 @@ pub enum Msg {
 
 pub struct CommandForm {
     field: NodeRef,
-    /// An empty field sends its example, until the user has typed or sent something.
+    /// Enter in an empty field sends its example, until the user has typed or sent something.
     sends_example: bool,
     /// Why the last command was invalid.
     error: Option<String>,
@@ -59,7 +59,7 @@ impl CommandForm {
         };
         let expanded = match (typed.trim().is_empty(), self.sends_example) {
             (false, _) => expand_command(&typed),
-            (true, true) => Ok(i18n::COMMAND_EXAMPLE.into()),
+            (true, true) => Ok(suggestion(lab)),
             (true, false) => {
                 self.focus();
                 return Reply::render_if(had_error);
@@ -125,11 +125,16 @@ impl CommandForm {
             return html! {};
         }
         html! {
-            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} oninput={self.send.reform(|()| Msg::Typed)} {is_popup}
+            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} suggestion={suggestion(page.lab)} oninput={self.send.reform(|()| Msg::Typed)} {is_popup}
                         error={self.error.clone()} onclear={self.send.reform(|()| Msg::ClearError)} field={self.field.clone()}
                         onsubmit={self.send.reform(|(command, node)| Msg::Submit(command, node))} />
         }
     }
+}
+
+/// Returns a write that the run has not had yet, so that the state changes.
+fn suggestion(lab: &Lab) -> String {
+    next_write(lab.run()).request().unwrap_or_default().to_owned()
 }
 
 /// Moves the focus to the command field and selects the receiver: this node, or the leader if `node` is

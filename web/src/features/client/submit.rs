@@ -17,6 +17,8 @@ pub struct SubmitFormProps {
     /// Number of nodes in the cluster.
     pub nodes: u32,
     pub last: Option<Submission>,
+    /// What the button sends if the field is empty.
+    pub suggestion: AttrValue,
     /// Why the last command was invalid. It stands at the field until the user types or leaves.
     pub error: Option<String>,
     pub onclear: Callback<()>,
@@ -50,15 +52,31 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
             submit.emit((field.value(), recipient));
         })
     };
+    let fill_if_empty = {
+        let (field, suggestion) = (props.field.clone(), props.suggestion.clone());
+        move |event: MouseEvent| {
+            let empty = field
+                .cast::<HtmlInputElement>()
+                .filter(|field| field.value().trim().is_empty());
+            // Enter in the field also clicks the button, and may be a second one, as may a click.
+            let is_meant = |field: &HtmlInputElement| match event.detail() {
+                0 => field.matches(":focus") == Ok(false),
+                clicks => clicks == 1,
+            };
+            empty
+                .filter(is_meant)
+                .inspect(|field| field.set_value(&suggestion));
+        }
+    };
     // Safari gives a button no focus, so a popup would close between the press and the click.
     let keep_focus = (props.is_popup).then(|| Callback::from(|event: MouseEvent| event.prevent_default()));
     translatable(html! {
         <form class="submit" data-form="submit" data-popup={props.is_popup.then_some("")} aria-label={i18n::CLIENT_TITLE.now()} {onsubmit}>
             <input ref={props.field.clone()} class="field command-field" translate="no" type="text" data-field="command"
-                   aria-label={i18n::COMMAND_FIELD.now()} placeholder={i18n::COMMAND_EXAMPLE.now()} autocomplete="off"
+                   aria-label={i18n::COMMAND_FIELD.now()} placeholder={props.suggestion.clone()} autocomplete="off"
                    autocapitalize="off" autocorrect="off" spellcheck="false" enterkeyhint="send"
                    aria-invalid={props.error.as_ref().map(|_| "true")} oninput={props.oninput.reform(|_| ())} onblur={props.onclear.reform(|_| ())} />
-            <button class="button strong" data-command="submit" onmousedown={keep_focus.clone()}>{ texts::SEND.now() }</button>
+            <button class="button strong" data-command="submit" onclick={fill_if_empty} onmousedown={keep_focus.clone()}>{ texts::SEND.now() }</button>
             <div class="submit-choices" translate="no">
                 <select ref={node} class="field" data-field="node" aria-label={i18n::NODE_FIELD.now()}>
                     <option value="leader" selected=true>{ texts::TO_LEADER.now() }</option>

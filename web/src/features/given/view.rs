@@ -72,12 +72,9 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
 }
 
 pub fn proof_buttons(page: &Page) -> Html {
-    html! {
-        <div class="scenes">
-            { command_button(page, Command::BackToTable, "scene strong") }
-            { command_button(page, Command::OpenInLab, "scene") }
-        </div>
-    }
+    let back = command_button(page, Command::BackToTable, "scene strong");
+    let lab = command_button(page, Command::OpenInLab, "scene");
+    html! { if page.is_framed { { lab }{ back } } else { <div class="scenes">{ back }{ lab }</div> } }
 }
 
 fn text_input(event: &InputEvent) -> Msg {

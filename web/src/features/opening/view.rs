@@ -1,5 +1,4 @@
-//! The rows above and below the stage that first-time visitors see. The lower one has a fixed height, so that the
-//! stage stays in place when a control appears.
+//! The headline, the caption and the bar of the opening.
 
 use crate::browser::element;
 use crate::features::opening::texts;
@@ -9,6 +8,7 @@ use crate::features::request::Request;
 use crate::features::timeline::transport::play_button;
 use crate::i18n::Text;
 use crate::stage::nouns;
+use crate::ui::frame::Bands;
 use crate::ui::widgets::{filtered, focus};
 use raft_lab::command::Command;
 use raft_lab::modes::opening::progress::{Invitation, Progress, Stage};
@@ -44,30 +44,37 @@ pub fn head(page: &Page, progress: &Progress, notices: Html) -> Html {
     }
 }
 
-/// Renders the caption, and below it the row of controls. At the end, two ways on take the place of the stages.
+/// Renders the caption and the bar. At the end, two ways on take the place of the stages.
 pub fn footer(page: &Page, caption: &Caption, progress: &Progress) -> Html {
     let invitation = progress.invitation.as_ref();
-    html! {
-        <div class="opening-foot" data-at-start={progress.is_at_start.then_some("")} data-ending={progress.has_ended.then_some("")}
-             onkeydown={|event| ignore_repeats(&event)}>
+    let bands = Bands {
+        pause: play_button(page.facts, &page.on(Request::Command)),
+        place: html! {
+            if progress.has_ended {
+                <div class="opening-exits">
+                    { door(page, "gallery", texts::TO_CARDS, || Request::go_to(Section::Cards)) }
+                    { door(page, "lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
+                </div>
+            } else {
+                { stages(progress) }
+            }
+        },
+        actions: html! { <>
+            <button type="button" class="button quiet-button frame-back" data-command="previous-sentence"
+                    onclick={page.on(|_: MouseEvent| Request::Command(Command::StepBack))}>{ texts::BACK.now() }</button>
+            { strong_button(page, progress) }
+        </> },
+        caption: html! {
             <div class="caption" data-caption="">
                 <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
                 <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref()) }</p>
             </div>
-            <div class="opening-controls">
-                { play_button(page.facts, &page.on(Request::Command)) }
-                if progress.has_ended {
-                    <div class="opening-exits">
-                        { door(page, "gallery", texts::TO_CARDS, || Request::go_to(Section::Cards)) }
-                        { door(page, "lab", texts::TO_LAB, || Request::go_to(Section::Lab)) }
-                    </div>
-                } else {
-                    { stages(progress) }
-                }
-                <button type="button" class="button quiet-button" data-command="previous-sentence"
-                        onclick={page.on(|_: MouseEvent| Request::Command(Command::StepBack))}>{ texts::BACK.now() }</button>
-                { strong_button(page, progress) }
-            </div>
+        },
+    };
+    html! {
+        <div class="frame-foot opening-foot" data-at-start={progress.is_at_start.then_some("")} data-ending={progress.has_ended.then_some("")}
+             onkeydown={|event| ignore_repeats(&event)}>
+            { bands.html() }
             <p class="unseen" role="status">{ invitation.map(|invitation| texts::can_press(&invitation.label())) }</p>
         </div>
     }
@@ -124,7 +131,7 @@ fn door(page: &Page, name: &'static str, [label, help]: [Text; 2], request: fn()
 pub fn pass_focus() {
     let is_left = element(":is(.opening-foot, .opening-foot div, [data-at-start] .quiet-button):focus");
     is_left
-        .and_then(|_| element(".opening-controls > .strong"))
+        .and_then(|_| element(".frame-actions > .strong"))
         .inspect(focus);
 }
 

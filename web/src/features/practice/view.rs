@@ -4,7 +4,8 @@ use crate::browser;
 use crate::features::page::Page;
 use crate::features::practice::texts;
 use crate::features::request::Request;
-use crate::features::tour::view::{Press, button};
+use crate::features::tour::view::{Press, bars, button, lesson_classes};
+use crate::ui::frame::Bands;
 use crate::ui::translation::translatable;
 use crate::ui::widgets::focus;
 use raft_lab::command::Command;
@@ -23,7 +24,7 @@ pub fn view(page: &Page, round: &RoundView, caption: &Caption, onpress: &Callbac
         let plan = Plan::new(kinds, browser::new_seed().unwrap_or_default());
         Request::go_to(Place::Listed(plan.address()))
     });
-    html! { <Panel round={round.clone()} {story} {onround} onpress={onpress.clone()} /> }
+    html! { <Panel round={round.clone()} {story} {onround} is_framed={page.is_framed} onpress={onpress.clone()} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -34,6 +35,7 @@ struct PanelProps {
     onpress: Callback<Press>,
     /// Starts a new round.
     onround: Callback<Kinds>,
+    is_framed: bool,
 }
 
 #[component]
@@ -43,6 +45,7 @@ fn Panel(
         story,
         onpress,
         onround,
+        is_framed,
     }: &PanelProps,
 ) -> Html {
     let panel = use_node_ref();
@@ -66,29 +69,48 @@ fn Panel(
         (round.asks.clone(), round.facts.clone())
     };
     let mark = |is_right: &bool| html! { <i data-right={is_right.to_string()}>{ if *is_right { "\u{2713}" } else { "\u{2717}" } }</i> };
-    translatable(html! {
-        <div class="course practice" ref={panel} data-practice={if is_over { "end" } else { round.kind.name() }}>
-            <div class="practice-asks" tabindex="-1" id="practice-asks">
-                <p class="course-caption" data-caption="">{ asks }</p>
-                <p data-facts="">{ facts }</p>
-            </div>
-            if is_over {
-                <p class="practice-options" aria-hidden="true">{ for round.marks.iter().map(mark) }</p>
-            } else {
-                <div class="practice-options" role="group" aria-labelledby="practice-asks">
-                    { for round.options.iter().map(|choice| option(choice, onpress)) }
-                </div>
-            }
-            <div class="practice-feedback" role="status">
-                if let Some(feedback) = &round.feedback {
-                    <p data-mark={feedback.is_right.to_string()}>
-                        <b>{ if feedback.is_right { texts::RIGHT } else { texts::WRONG }.now() }</b>{ " " }{ &feedback.says }
-                    </p>
-                    if let Some(story) = story { <p class="quiet" aria-hidden="true">{ story }</p> } else { <code>{ &feedback.detail }</code> }
-                }
-            </div>
-            <div class="course-buttons">{ if is_over { end_buttons(round.missed, onround, onpress) } else { buttons(round, onpress) } }</div>
+    let question = html! {
+        <div class="practice-asks" tabindex="-1" id="practice-asks">
+            <p class="course-caption" data-caption="">{ asks }</p>
+            <p data-facts="">{ facts }</p>
         </div>
+    };
+    let options = html! {
+        if is_over {
+            <p class="practice-options" aria-hidden="true">{ for round.marks.iter().map(mark) }</p>
+        } else {
+            <div class="practice-options" role="group" aria-labelledby="practice-asks">
+                { for round.options.iter().map(|choice| option(choice, onpress)) }
+            </div>
+        }
+    };
+    let feedback = html! {
+        <div class="practice-feedback" role="status">
+            if let Some(feedback) = &round.feedback {
+                <p data-mark={feedback.is_right.to_string()}>
+                    <b>{ if feedback.is_right { texts::RIGHT } else { texts::WRONG }.now() }</b>{ " " }{ &feedback.says }
+                </p>
+                if let Some(story) = story { <p class="quiet" aria-hidden="true">{ story }</p> } else { <code>{ &feedback.detail }</code> }
+            }
+        </div>
+    };
+    let [other, main, last] = match is_over {
+        true => end_buttons(round.missed, onround, onpress),
+        false => buttons(round, onpress),
+    };
+    let content = if *is_framed {
+        let bands = Bands {
+            place: html! { <div class="lesson-place">{ bars(Plan::QUESTIONS, round.number + 1) }{ last }</div> },
+            actions: html! { <>{ other }{ options }{ main }</> },
+            caption: html! { <div class="caption">{ question }{ feedback }</div> },
+            ..Bands::default()
+        };
+        bands.html()
+    } else {
+        html! { <>{ question }{ options }{ feedback }<div class="course-buttons">{ other }{ main }{ last }</div></> }
+    };
+    translatable(html! {
+        <div class={classes!(lesson_classes(*is_framed), "practice")} ref={panel} data-practice={if is_over { "end" } else { round.kind.name() }}>{ content }</div>
     })
 }
 
@@ -103,7 +125,8 @@ fn option(choice: &Choice, onpress: &Callback<Press>) -> Html {
     }
 }
 
-fn buttons(round: &RoundView, onpress: &Callback<Press>) -> Html {
+/// Returns a second button, the strong one, and the number of the question.
+fn buttons(round: &RoundView, onpress: &Callback<Press>) -> [Html; 3] {
     let is_open = round.feedback.is_none();
     let has_chosen = round.options.iter().any(|choice| choice.is_chosen);
     let (label, disabled) = match round.kind {
@@ -118,25 +141,30 @@ fn buttons(round: &RoundView, onpress: &Callback<Press>) -> Html {
             next.emit(Press::Continue);
         }
     };
-    html! {
-        <>
-            <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::Show, onpress) } }</span>
-            <button type="button" class="button strong" data-command="practice-next" {disabled} {onclick}>{ label.now() }</button>
-            <span class="quiet">{ texts::position(round.number) }</span>
-        </>
-    }
+    [
+        html! { <span>if round.can_watch { { button("practice-watch", texts::WATCH, "", Press::Show, onpress) } }</span> },
+        html! { <button type="button" class="button strong" data-command="practice-next" {disabled} {onclick}>{ label.now() }</button> },
+        html! { <span class="quiet">{ texts::position(round.number) }</span> },
+    ]
 }
 
-fn end_buttons(missed: Kinds, onround: &Callback<Kinds>, onpress: &Callback<Press>) -> Html {
+/// Returns a second button, the strong one, and the way out.
+fn end_buttons(missed: Kinds, onround: &Callback<Kinds>, onpress: &Callback<Press>) -> [Html; 3] {
     let new = |class| button("practice-new", texts::NEW_ROUND, class, Kinds::ALL, onround);
-    html! {
-        <>
-            if missed == Kinds::NONE {
-                <span />{ new("strong") }
-            } else {
-                { new("") }{ button("practice-more", texts::MORE, "strong", missed, onround) }
-            }
-            { button("course-challenges", Command::Challenges.label(), "quiet-button", Press::Section(Section::Challenge), onpress) }
-        </>
+    let leave = Press::Section(Section::Challenge);
+    let leave = button(
+        "course-challenges",
+        Command::Challenges.label(),
+        "quiet-button",
+        leave,
+        onpress,
+    );
+    match missed == Kinds::NONE {
+        true => [html! { <span /> }, new("strong"), leave],
+        false => [
+            new(""),
+            button("practice-more", texts::MORE, "strong", missed, onround),
+            leave,
+        ],
     }
 }

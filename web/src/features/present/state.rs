@@ -43,27 +43,27 @@ pub const fn is_inert(page: &Page) -> bool {
     page.layout.slides && !page.lab.is_in_lesson()
 }
 
-/// The clock, and buttons for users without a keyboard. Empty in a chapter of the tour, which has its own
-/// buttons.
-pub fn bar(page: &Page, head: &Playhead) -> Html {
-    let step = |direction, label: Text, class: &'static str| {
+/// *Back* and *Continue*, for users without a keyboard.
+pub fn stop_buttons(page: &Page) -> Html {
+    let button = |direction, label: Text, class: &'static str| {
         html! {
             <CommandButton command={Command::GoToStop(direction)} label={Some(AttrValue::from(label.now()))} facts={page.facts} {class}
                            onclick={page.on(Request::Command)} />
         }
     };
-    if page.lab.is_in_chapter() {
-        return html! {};
-    }
+    html! { <>{ button(Direction::Back, i18n::BACK, "quiet-button frame-back") }{ button(Direction::Forth, i18n::CONTINUE, "strong") }</> }
+}
+
+/// The clock and the buttons on a phone. Empty in a chapter of the tour, which has its own buttons.
+pub fn bar(page: &Page, head: &Playhead) -> Html {
     html! {
-        <div class="slides-bar">
-            if !page.lab.is_in_lesson() {
-                { step(Direction::Back, i18n::BACK, "quiet-button") }
-                { step(Direction::Forth, i18n::CONTINUE, "strong") }
-            }
-            { leave_button(page) }
-            { head.clock_view() }
-        </div>
+        if !page.lab.is_in_chapter() {
+            <div class="slides-bar">
+                if !page.lab.is_in_lesson() { { stop_buttons(page) } }
+                { leave_button(page) }
+                { head.clock_view() }
+            </div>
+        }
     }
 }
 

@@ -1,13 +1,11 @@
-//! The panel for a chapter, below the stage: a sentence, an exercise or a question, buttons, and the
-//! progress.
-//!
-//! The area for the texts has a fixed height, so that the button to continue is always in the same place.
+//! What a chapter has below the stage: a sentence, an exercise or a question, buttons, and the progress.
 
-use crate::features::tour::caption::rich_text;
+use crate::features::tour::caption::{first_sentence_and_rest, rich_text};
 use crate::features::tour::texts as words;
-use crate::features::tour::view::{Press, button};
+use crate::features::tour::view::{Press, bars, button, lesson_classes};
 use crate::i18n::HOW_COULD_THEY_ARISE;
 use crate::i18n::{Text, language};
+use crate::ui::frame::Bands;
 use crate::ui::icons::Icon;
 use crate::ui::swipe::Swipe;
 use crate::ui::translation::translatable;
@@ -22,15 +20,21 @@ use raft_sim::raft::Step;
 use raft_sim::{Action, Cluster, NodeId, node_name};
 use yew::prelude::*;
 
+/// Answers with more letters than this, all together, also get the room of the progress.
+const SHORT_ANSWERS_LETTERS_MAX: usize = 56;
+
 /// Buttons that the page adds to a chapter.
 pub(crate) struct Buttons {
     /// Buttons for commands that an exercise needs but that have no button on the stage.
     pub(crate) tools: Html,
     /// The button that leaves the chapter.
     pub(crate) leave: Html,
+    /// The button that follows the sentence of the frame, if it is about a decision.
+    pub(crate) step: Html,
     /// What ends a card.
     pub(crate) lesson: Option<Html>,
     pub(crate) has_next_card: bool,
+    pub(crate) is_framed: bool,
     /// `None` if the step does not move.
     pub(crate) is_playing: Option<bool>,
 }
@@ -45,14 +49,14 @@ pub(crate) fn step_button(decision: Decision, onclick: Callback<MouseEvent>) -> 
 }
 
 /// The button that pauses a step while it moves, and replays it afterwards.
-fn motion_button(is_playing: Option<bool>, onpress: &Callback<Press>) -> Html {
+fn motion_button(is_playing: Option<bool>, class: &'static str, onpress: &Callback<Press>) -> Html {
     let (name, label, icon, press) = match is_playing {
         Some(true) => ("course-pause", words::PAUSE, Icon::Pause, Press::Pause),
         Some(false) => ("course-pause", words::PLAY, Icon::Play, Press::Pause),
         None => ("course-replay", words::REPLAY, Icon::Retry, Press::TryAgain),
     };
     html! {
-        <button type="button" class="button quiet-button course-replay" data-command={name} aria-label={label.now()}
+        <button type="button" class={classes!("button", class)} data-command={name} aria-label={label.now()}
                 title={label.now()} onclick={onpress.reform(move |_: MouseEvent| press)}>{ icon.html() }</button>
     }
 }
@@ -102,47 +106,145 @@ pub(crate) fn chapter_view(
     swipe: &Swipe,
     onpress: &Callback<Press>,
 ) -> Html {
-    let stop = guide.stop();
-    let done = at.progress == Progress::Done;
     let turn = onpress.reform(|forward: bool| if forward { Press::Continue } else { Press::Back });
     let [onpointerdown, onpointerup, onpointercancel] = swipe.handlers(&turn);
+    let chapter = ChapterView {
+        guide,
+        number,
+        at,
+        onpress,
+    };
     html! {
-        <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-low={is_low(guide, number).then_some("true")}
-             data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
+        <div class={lesson_classes(buttons.is_framed)} {onpointerdown} {onpointerup} {onpointercancel} data-low={is_low(guide, number).then_some("true")}
+             data-tour={guide.chapter().name.clone()} data-stop={guide.stop().name.clone()}
              data-progress={match at.progress { Progress::Waits => "waits", Progress::Tries => "tries", Progress::Done => "done" }}>
+            { if buttons.is_framed { chapter.bands(buttons).html() } else { chapter.stacked(buttons) } }
+        </div>
+    }
+}
+
+struct ChapterView<'a> {
+    guide: &'a Guide,
+    number: Option<usize>,
+    at: &'a LessonPosition,
+    onpress: &'a Callback<Press>,
+}
+
+impl ChapterView<'_> {
+    /// A task or a question is the bold line. Without one, the first sentence is.
+    fn bands(&self, buttons: Buttons) -> Bands {
+        let Self {
+            guide,
+            number,
+            at,
+            onpress,
+        } = *self;
+        let stop = guide.stop();
+        let [first, rest] = first_sentence_and_rest(stop.says(at.progress == Progress::Done), onpress);
+        let is_trying = at.progress != Progress::Done && !at.showing;
+        Bands {
+            pause: self.motion(buttons.is_playing, "round play"),
+            place: html! { <div class="lesson-place">{ progress_view(guide, number, at, onpress) }</div> },
+            actions: html! { <>
+                { self.extras() }
+                if is_trying { { buttons.tools } }
+                { buttons.leave }
+                { for stop.predict.as_ref().map(|predict| answers_view(predict, at, onpress)) }
+                { button("course-back", words::BACK, "quiet-button frame-back", Press::Back, onpress) }
+                { main_button(guide, number, buttons.has_next_card, at, onpress) }
+            </> },
+            caption: html! {
+                <div class="caption lesson-caption" data-asks={(stop.exercise.is_some() || stop.predict.is_some()).then_some("")}>
+                    { self.title() }
+                    { for stop.exercise.as_ref().map(|exercise| exercise_view(exercise, at, Html::default(), onpress)) }
+                    if let Some(predict) = &stop.predict { <div class="course-ask">{ question_view(predict, at, onpress) }</div> }
+                    <div class="lesson-says">
+                        <p class="course-caption" data-caption=""><span class="lesson-first">{ first }</span><span class="lesson-rest">{ rest }</span></p>
+                        { buttons.step }
+                    </div>
+                    { for buttons.lesson }
+                    { self.loops() }
+                </div>
+            },
+        }
+    }
+
+    /// The area for the texts has a fixed height, so that the button to continue is always in the same place.
+    fn stacked(&self, buttons: Buttons) -> Html {
+        let Self {
+            guide,
+            number,
+            at,
+            onpress,
+        } = *self;
+        let stop = guide.stop();
+        html! { <>
             <div class="course-says">
-                if at.stop == 0 && stop.exercise.is_none() && stop.predict.is_none() {
-                    <p class="course-title">
-                        <b>{ title(guide, number) }</b>
-                        if number > Some(0) { { " " }<span>{ words::NEW_CLUSTER.now() }</span> }
-                    </p>
-                }
-                <p class="course-caption" data-caption="">{ rich_text(stop.says(done), onpress) }</p>
+                { self.title() }
+                <p class="course-caption" data-caption="">{ rich_text(stop.says(at.progress == Progress::Done), onpress) }</p>
                 { for stop.exercise.as_ref().map(|exercise| exercise_view(exercise, at, buttons.tools, onpress)) }
-                { for stop.predict.as_ref().map(|predict| question_view(predict, at, onpress)) }
-                if number.is_some() && guide.is_last() && guide.chapter().name == "repair" {
-                    <button type="button" class="button course-extra" data-chapter="figure-7"
-                            onclick={onpress.reform(|_: MouseEvent| Press::Chapter(tour::FIGURE_7, 0))}>{ words::TO_FIGURE_7.now() }</button>
+                if let Some(predict) = &stop.predict {
+                    <div class="course-ask">{ question_view(predict, at, onpress) }{ answers_view(predict, at, onpress) }</div>
                 }
-                if number == Some(tour::FIGURE_7) && guide.is_last() {
-                    { button("logs-history", HOW_COULD_THEY_ARISE, "course-extra", Press::LogsHistory, onpress) }
-                }
+                { self.extras() }
                 { for buttons.lesson }
-                { for at.focus.loops.iter().map(|group| {
-                    let members: Vec<String> = group.members.iter().map(|node| node_name(*node).to_string()).collect();
-                    html! { <p class="unseen">{ format!("{}: {}", group.text, members.join(", ")) }</p> }
-                }) }
+                { self.loops() }
             </div>
             <div class="course-buttons">
                 <span class="course-returns">
-                    if stop.wait.is_some() || stop.exercise.is_some() { { motion_button(buttons.is_playing, onpress) } }
+                    { self.motion(buttons.is_playing, "quiet-button course-replay") }
                     { button("course-back", words::BACK, "quiet-button", Press::Back, onpress) }
                 </span>
                 { main_button(guide, number, buttons.has_next_card, at, onpress) }
                 { buttons.leave }
             </div>
-            { progress_view(guide, number, at, onpress) }
-        </div>
+            <div class="course-length">{ progress_view(guide, number, at, onpress) }</div>
+        </> }
+    }
+
+    fn title(&self) -> Html {
+        let stop = self.guide.stop();
+        html! {
+            if self.at.stop == 0 && stop.exercise.is_none() && stop.predict.is_none() {
+                <p class="course-title">
+                    <b>{ title(self.guide, self.number) }</b>
+                    if self.number > Some(0) { { " " }<span>{ words::NEW_CLUSTER.now() }</span> }
+                </p>
+            }
+        }
+    }
+
+    fn motion(&self, is_playing: Option<bool>, class: &'static str) -> Html {
+        let stop = self.guide.stop();
+        html! { if stop.wait.is_some() || stop.exercise.is_some() { { motion_button(is_playing, class, self.onpress) } } }
+    }
+
+    /// The ways on from the last stop of some chapters.
+    fn extras(&self) -> Html {
+        let Self {
+            guide,
+            number,
+            onpress,
+            ..
+        } = *self;
+        html! { <>
+            if number.is_some() && guide.is_last() && guide.chapter().name == "repair" {
+                <button type="button" class="button course-extra" data-chapter="figure-7"
+                        onclick={onpress.reform(|_: MouseEvent| Press::Chapter(tour::FIGURE_7, 0))}>{ words::TO_FIGURE_7.now() }</button>
+            }
+            if number == Some(tour::FIGURE_7) && guide.is_last() {
+                { button("logs-history", HOW_COULD_THEY_ARISE, "course-extra", Press::LogsHistory, onpress) }
+            }
+        </> }
+    }
+
+    /// Names the members of each outline, for screen readers.
+    fn loops(&self) -> Html {
+        let lines = self.at.focus.loops.iter().map(|group| {
+            let members = Vec::from_iter(group.members.iter().map(|node| node_name(*node).to_string()));
+            html! { <p class="unseen">{ format!("{}: {}", group.text, members.join(", ")) }</p> }
+        });
+        lines.collect()
     }
 }
 
@@ -208,13 +310,21 @@ fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress:
     }
 }
 
-/// A question with its possible answers. Once the run has shown the correct answer, the text also says
-/// whether the user's answer was right.
+/// Once the run has shown the correct answer, the question also says whether the user's answer was right.
 fn question_view(predict: &Prediction, at: &LessonPosition, onpress: &Callback<Press>) -> Html {
     let is_correct = at
         .guessed
         .zip(at.answer)
         .map(|(guessed, answer)| guessed == answer);
+    html! {
+        <p>
+            { rich_text(&predict.question, onpress) }
+            { for is_correct.map(|right| html! { <b class="course-judged">{ format!(" {}", if right { words::RIGHT } else { words::WRONG }) }</b> }) }
+        </p>
+    }
+}
+
+fn answers_view(predict: &Prediction, at: &LessonPosition, onpress: &Callback<Press>) -> Html {
     let answer = |(position, (answer, _)): (usize, &(raft_lessons::Caption, _))| {
         let pressed = if at.guessed == Some(position) {
             "true"
@@ -227,14 +337,12 @@ fn question_view(predict: &Prediction, at: &LessonPosition, onpress: &Callback<P
                     onclick={onpress.reform(move |_: MouseEvent| Press::Guess(position))}>{ answer.plain(language()) }</button>
         }
     };
+    let letters = |(answer, _): &(raft_lessons::Caption, _)| answer.plain(language()).chars().count();
+    let is_long = predict.answers.iter().map(letters).sum::<usize>() > SHORT_ANSWERS_LETTERS_MAX;
     html! {
-        <div class="course-ask" role="group" aria-label={predict.question.plain(language())}>
-            <p>
-                { rich_text(&predict.question, onpress) }
-                { for is_correct.map(|right| html! { <b class="course-judged">{ format!(" {}", if right { words::RIGHT } else { words::WRONG }) }</b> }) }
-            </p>
-            <span class="course-answers">{ for predict.answers.iter().enumerate().map(answer) }</span>
-        </div>
+        <span class="course-answers" role="group" aria-label={predict.question.plain(language())} data-long={is_long.then_some("")}>
+            { for predict.answers.iter().enumerate().map(answer) }
+        </span>
     }
 }
 
@@ -248,19 +356,13 @@ fn progress_view(
     let stops = guide.chapter().stops.len();
     let chapter = number.map(|number| words::chapter_of(number + 1));
     html! {
-        <div class="course-length">
+        <>
             <button type="button" class="button quiet-button" data-command="course-chapters"
                     onclick={onpress.reform(|_: MouseEvent| Press::Chapters)}>{ guide.chapter().title.plain(language()) }</button>
             { bars(stops, at.stop + 1) }
             <span>{ words::stop_of(at.stop + 1, stops) }{ for chapter.map(|chapter| format!(" \u{b7} {chapter}")) }</span>
-        </div>
+        </>
     }
-}
-
-/// A bar for each step of a chapter; the first `past` are filled.
-pub(crate) fn bars(stops: usize, past: usize) -> Html {
-    let bar = |stop| html! { <i data-past={(stop < past).then_some("true")}></i> };
-    html! { <span class="course-bar" aria-hidden="true">{ for (0..stops).map(bar) }</span> }
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! The page with all chapters of the tour, and a button that continues at the last visited step.
 
 use crate::features::page::Page;
-use crate::features::tour::chapter::bars;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::Press;
+use crate::features::tour::view::bars;
 use crate::i18n::language;
 use crate::ui::cards_page::CardsPage;
 use crate::ui::link::on_plain_click;

@@ -2,7 +2,7 @@
 
 use crate::browser::window_height;
 use crate::features::command_button::{command_button, command_button_on};
-use crate::features::layout::{FullPage, Overlay, StripOf, zoom};
+use crate::features::layout::{FullPage, Overlay, StripOf};
 use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::{Reply, Request};
@@ -40,28 +40,40 @@ impl Tour {
         self.send.clone()
     }
 
-    /// The panel that replaces the caption during a chapter. `leave_slides` renders the button
-    /// that ends a presentation.
-    pub fn view(&self, page: &Page, at: &LessonPosition, leave_slides: fn(&Page) -> Html) -> Option<Html> {
+    /// The caption and the buttons of a chapter. `leave_slides` renders the button that ends a presentation.
+    /// `form` is the command field, if it belongs among the buttons.
+    pub fn view(
+        &self,
+        page: &Page,
+        at: &LessonPosition,
+        leave_slides: fn(&Page) -> Html,
+        form: Html,
+    ) -> Option<Html> {
         let onpress = self.onpress();
         let chapter = page.lab.modes().chapter()?;
         let lesson = page.lab.modes().card().and_then(OpenCard::lesson);
-        let leave = if page.layout.slides {
-            leave_slides(page)
-        } else if let Some(decision) = at.decision {
-            step_button(decision, page.on(|_| Request::OpenStep))
-        } else {
-            command_button(page, Command::OpenInLab, "quiet-button")
+        let step = (at.decision.filter(|_| !page.layout.slides))
+            .map(|decision| step_button(decision, page.on(|_| Request::OpenStep)));
+        let (leave, step) = match step {
+            _ if page.layout.slides => (leave_slides(page), Html::default()),
+            Some(step) if page.is_framed => (Html::default(), step),
+            Some(step) => (step, Html::default()),
+            None => (
+                command_button(page, Command::OpenInLab, "quiet-button"),
+                Html::default(),
+            ),
         };
         let tool = |(command, node)| command_button_on(page, command, node);
         let (guide, cluster) = (chapter.guide(), page.lab.cluster());
         let tools = (tools(guide, cluster).into_iter().map(tool))
-            .chain([remedy(page, switch(guide, cluster).as_ref())])
+            .chain([remedy(page, switch(guide, cluster).as_ref()), form])
             .collect();
         let can_compare = !page.layout.slides && !page.embedded;
         let buttons = Buttons {
             tools,
             leave,
+            step,
+            is_framed: page.is_framed,
             lesson: lesson.map(|card| lesson_view(card, Some(&onpress).filter(|_| can_compare))),
             is_playing: chapter.is_moving().then_some(page.lab.playing()),
             has_next_card: page.has_next_card,
@@ -185,36 +197,20 @@ pub fn has_low_panel(lab: &Lab) -> bool {
     (lab.modes().chapter()).is_some_and(|open| is_low(open.guide(), open.number()))
 }
 
-/// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.
-pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
-    match (lab.is_in_chapter(), compact) {
-        (true, true) if has_low_panel(lab) && window_height() < 760.0 => Insets {
-            top: 52.0,
-            bottom: 254.0,
-        },
-        (true, _) => sentence_insets(compact),
-        (false, false) => Insets {
-            top: 58.0,
-            bottom: 124.0 * zoom(),
-        },
-        (false, true) => Insets {
-            top: 52.0,
-            bottom: 264.0,
-        },
-    }
+/// Returns how much of a phone's stage a chapter or a challenge hides at the top and at the bottom, in pixels.
+pub fn lesson_insets(lab: &Lab) -> Insets {
+    let bottom = match lab.is_in_chapter() {
+        true if has_low_panel(lab) && window_height() < 760.0 => 254.0,
+        true => return sentence_insets(),
+        false => 264.0,
+    };
+    Insets { top: 52.0, bottom }
 }
 
-/// Returns how much of the stage a chapter's sentence and its buttons hide at the top and at the bottom,
+/// Returns how much of a phone's stage a chapter's sentence and its buttons hide at the top and at the bottom,
 /// in pixels. This does not depend on the length of the sentence, so that neither the nodes nor the
-/// buttons move. style.css contains the same sizes.
-pub fn sentence_insets(compact: bool) -> Insets {
-    let height = window_height();
-    let bottom = match compact {
-        false if height >= 860.0 => 310.0,
-        false => 256.0,
-        true if height >= 760.0 => 342.0,
-        true => 318.0,
-    };
-    let top = if compact { 52.0 } else { 26.0 };
-    Insets { top, bottom }
+/// buttons move. stacked.css contains the same sizes.
+pub fn sentence_insets() -> Insets {
+    let bottom = if window_height() >= 760.0 { 342.0 } else { 318.0 };
+    Insets { top: 52.0, bottom }
 }

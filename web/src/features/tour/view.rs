@@ -62,3 +62,18 @@ pub(crate) fn button<T: Copy + 'static>(
     let onclick = onpress.reform(move |_: MouseEvent| press);
     html! { <button type="button" class={classes!("button", class)} data-command={name} {onclick}>{ label.now() }</button> }
 }
+
+/// Returns the classes of what is below the stage in a lesson. Outside the frame, its parts are stacked.
+pub(crate) const fn lesson_classes(is_framed: bool) -> &'static str {
+    if is_framed {
+        "course frame-foot"
+    } else {
+        "course stacked"
+    }
+}
+
+/// A bar for each step of a chapter; the first `past` are filled.
+pub(crate) fn bars(stops: usize, past: usize) -> Html {
+    let bar = |stop| html! { <i data-past={(stop < past).then_some("true")}></i> };
+    html! { <span class="course-bar" aria-hidden="true">{ for (0..stops).map(bar) }</span> }
+}

@@ -12,6 +12,7 @@ use std::ops::Range;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const ROW_PITCH_MAX: f64 = 54.0;
+const LARGE_ROW_PITCH_MIN: f64 = 36.0;
 const LARGE_ROW_PITCH_MAX: f64 = 76.0;
 /// A narrower board uses smaller margins and a smaller font.
 const NARROW_BELOW_WIDTH: f64 = 420.0;
@@ -53,6 +54,15 @@ pub(crate) struct Grid {
 
 impl Grid {
     pub(crate) fn new(area: Rect, rows: usize) -> Self {
+        Self::with_pitch(area, rows, ROW_PITCH_MAX)
+    }
+
+    /// The grid of a lesson, whose rows can be as high as those of the opening.
+    pub(crate) fn with_high_rows(area: Rect, rows: usize) -> Self {
+        Self::with_pitch(area, rows, LARGE_ROW_PITCH_MAX)
+    }
+
+    fn with_pitch(area: Rect, rows: usize, pitch_max: f64) -> Self {
         let narrow = area.width() < NARROW_BELOW_WIDTH;
         // As beside the large sentence of a presentation.
         let is_roomy = area.width() >= 560.0 && area.height() >= Self::height_max(rows) + 30.0;
@@ -63,7 +73,7 @@ impl Grid {
         };
         let (header, footer) = (font * 1.6, font * 2.9);
         let free = (area.height() - header - footer).max(0.0);
-        let rows_height = free.min(ROW_PITCH_MAX * count_as_f64(rows));
+        let rows_height = free.min(pitch_max * count_as_f64(rows));
         let left = area.left + if narrow { 30.0 } else { 42.0 };
         let grid = Self {
             area,
@@ -125,6 +135,11 @@ impl Grid {
             ..usual
         };
         grid.with_slots(LARGE_CELLS)
+    }
+
+    /// Returns true if the rows of a [large](Self::large) grid can have two lines of text.
+    pub(crate) fn has_room_for_large(area: Rect, rows: usize) -> bool {
+        Self::large(area, rows).rows_height >= LARGE_ROW_PITCH_MIN * count_as_f64(rows)
     }
 
     /// The grid of the opening once its large cells have run out.

@@ -1,4 +1,4 @@
-//! Decides whether the board of the opening still has its large cells.
+//! Decides whether the board still has its large cells.
 
 use raft_sim::{Cluster, Instant, Observed};
 

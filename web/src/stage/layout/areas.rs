@@ -17,14 +17,14 @@ const LABELLED_RING_HEIGHT: f64 = 185.0;
 const LOW_BOARD_HEIGHT: f64 = 145.0;
 /// Free space between the board and its neighbours.
 const MARGIN: f64 = 10.0;
+/// The part of the width that the network has beside the board. app/frame.css has the same number.
+const NETWORK_SHARE: f64 = 0.48;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Areas {
     pub network: Rect,
     pub board: Rect,
-    /// True if the network leaves room for the client's command field.
-    pub has_form: bool,
-    /// True if it leaves room for the switch "keep writing".
+    /// True if the network leaves room for the switch "keep writing".
     pub has_switch: bool,
     pub has_second_client: bool,
 }
@@ -32,15 +32,14 @@ pub struct Areas {
 /// What the page puts on the stage, besides its [`Insets`].
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Frame {
-    /// The size of the side panel in the lower right corner, or zero if there is none. The board is then above
-    /// the panel, and the insets apply only to the network.
-    pub panel: Size,
-    /// True if the command field is next to the client.
-    pub has_form: bool,
+    /// The height of what covers the foot of the board's column: the panel, or only its tabs.
+    pub below_board: f64,
+    /// True if the panel is open. The board is then above it, and the insets apply only to the network.
+    pub has_panel: bool,
+    /// True if the board has large cells for as long as they suffice.
+    pub has_large_cells: bool,
     /// True if the switch "keep writing" is next to the client.
     pub has_switch: bool,
-    /// The scale of the controls around the stage, if the stage must have the same.
-    pub zoom: Option<f64>,
     /// True if the caption is below a board that is beside the network. The lower inset then applies only to the board.
     pub has_caption_below_board: bool,
     /// True if the stage grows when the board appears, so that moving nodes must go on to their new places.
@@ -75,40 +74,34 @@ impl Areas {
     }
 
     pub fn new(count: usize, size: Size, insets: Insets, frame: Frame) -> Self {
-        let Frame {
-            panel,
-            has_form,
-            has_switch,
-            ..
-        } = frame;
+        let has_switch = frame.has_switch;
         let free = Rect::new(
             0.0,
             insets.top,
             size.width,
             (size.height - insets.bottom).max(insets.top),
         );
-        if panel.width > 0.0 {
-            let split = size.width - panel.width;
-            let bottom = size.height - panel.height - MARGIN / 2.0;
+        let split = size.width * NETWORK_SHARE;
+        if frame.has_panel {
+            let bottom = size.height - frame.below_board - MARGIN / 2.0;
             return Self {
                 network: Rect { right: split, ..free },
-                board: Rect::new(split + 1.8 * MARGIN, MARGIN / 2.0, size.width - MARGIN, bottom),
-                has_form,
+                board: Rect::new(split + 1.8 * MARGIN, 0.0, size.width - MARGIN, bottom),
                 has_switch,
                 has_second_client: false,
             };
         }
+        let board_bottom = (free.bottom - frame.below_board).max(free.top);
         let is_low = size.width >= LOW_STAGE.width && size.height < LOW_STAGE.height;
         if (is_low || size.width >= SIDE_BY_SIDE_MIN.0) && size.width >= free.height() * SIDE_BY_SIDE_MIN.1 {
-            let (split, edge) = (size.width * 0.48, (size.width * 0.025).max(MARGIN));
+            let edge = (size.width * 0.025).max(MARGIN);
             let bottom = match frame.has_caption_below_board {
                 true => (size.height - MARGIN / 2.0).max(free.bottom),
                 false => free.bottom,
             };
             return Self {
                 network: Rect::new(0.0, free.top, split, bottom),
-                board: Rect::new(split + MARGIN, free.top, size.width - edge, free.bottom),
-                has_form,
+                board: Rect::new(split + MARGIN, free.top, size.width - edge, board_bottom),
                 has_switch,
                 has_second_client: false,
             };
@@ -128,8 +121,7 @@ impl Areas {
                 bottom: split,
                 ..free
             },
-            board: Rect::new(MARGIN, split, size.width - MARGIN, free.bottom),
-            has_form,
+            board: Rect::new(MARGIN, split, size.width - MARGIN, board_bottom.max(split)),
             has_switch,
             has_second_client: false,
         }

@@ -4,10 +4,8 @@ use crate::stage::layout::plan::{Plan, Shape};
 use crate::stage::layout::{Areas, GAP, LabelDetail, MARGIN};
 use crate::ui::geometry::{Point, Rect, Size};
 
-/// The size of the client's command field.
-const FORM_SIZE: Size = Size::new(148.0, 36.0);
-/// The size of the switch "keep writing", with its text on one line.
-const SWITCH_SIZE: Size = Size::new(132.0, 24.0);
+/// The width of the switch "keep writing", with its text on one line.
+const SWITCH_WIDTH: f64 = 132.0;
 /// The width of the switch with its text on two lines.
 const WRAPPED_SWITCH_WIDTH: f64 = 82.0;
 /// In a narrower network, the text of a switch beside the client has two lines.
@@ -22,9 +20,6 @@ pub(super) enum Clearance {
     None,
     BelowBody,
     BelowLabel,
-    BesideLabel,
-    BesideForm,
-    BesideLabelBelowBody,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -41,54 +36,24 @@ pub struct ClientPlace {
 pub(super) struct Corner {
     pub(super) body: Rect,
     pub(super) label: Rect,
-    pub(super) form: Option<Rect>,
     pub(super) switch: Option<Rect>,
     /// Where the client's messages begin, if they must avoid a control beside it.
     pub(super) port: Option<Point>,
 }
 
 impl Corner {
-    /// The client is at the upper left. Without controls, it is beside a single node.
+    /// The client is at the upper left. Without a switch, it is beside a single node.
+    /// The switch is in the client's row, where it takes no height from the nodes.
     pub(super) fn new(plan: Plan, areas: Areas) -> Self {
         let (area, font) = (areas.network, plan.font());
-        let height = if plan.compact && !areas.has_form {
-            24.0
-        } else {
-            FORM_SIZE.height
-        };
+        let height = if plan.compact { 24.0 } else { 36.0 };
         let left = area.left + if plan.compact { MARGIN } else { 2.0 * MARGIN };
-        let top = if plan.count == 1 && !areas.has_form && !areas.has_switch {
+        let top = if plan.count == 1 && !areas.has_switch {
             area.centre().y - height / 2.0
         } else {
             area.top + 2.0
         };
         let body = rect(left, top, Size::new(font * 5.8, height));
-        if areas.has_form {
-            Self::with_form(body, areas.has_switch)
-        } else {
-            Self::without_form(body, plan, areas)
-        }
-    }
-
-    /// The field is beside the client. The switch and the answer are below it.
-    fn with_form(body: Rect, has_switch: bool) -> Self {
-        let switch = has_switch.then(|| rect(body.left, body.bottom + GAP, SWITCH_SIZE));
-        let label = match switch {
-            Some(switch) => rect(body.left, switch.bottom, Size::new(SWITCH_SIZE.width, 46.0)),
-            None => rect(body.left, body.bottom + 2.0, Size::new(120.0, 46.0)),
-        };
-        Self {
-            body,
-            label,
-            form: Some(rect(body.right + GAP, body.top, FORM_SIZE)),
-            switch,
-            port: Some(Point::new(label.right, body.bottom + 2.0 * GAP)),
-        }
-    }
-
-    /// The switch is in the client's row, where it takes no height from the nodes.
-    fn without_form(body: Rect, plan: Plan, areas: Areas) -> Self {
-        let (area, font) = (areas.network, plan.font());
         let words = match plan.label_detail {
             LabelDetail::All => Size::new(font * 7.0, font + 2.0),
             LabelDetail::Term | LabelDetail::Nothing => Size::default(),
@@ -96,7 +61,7 @@ impl Corner {
         let width = if area.width() < WRAP_SWITCH_BELOW_WIDTH {
             WRAPPED_SWITCH_WIDTH
         } else {
-            SWITCH_SIZE.width
+            SWITCH_WIDTH
         };
         let is_attached =
             area.width() >= DETACH_SWITCH_BELOW.width || area.height() >= DETACH_SWITCH_BELOW.height;
@@ -108,7 +73,6 @@ impl Corner {
         Self {
             body,
             label: rect(body.left, body.bottom + 2.0, words),
-            form: None,
             switch: areas
                 .has_switch
                 .then(|| rect(left, body.top, Size::new(width, body.height()))),
@@ -188,15 +152,12 @@ impl Corner {
 
     /// The part of the network that is left for the nodes.
     pub(super) fn rest_of(&self, network: Rect, clearance: Clearance) -> Rect {
-        let (left, top) = match clearance {
-            Clearance::None => (network.left, network.top),
-            Clearance::BelowBody => (network.left, self.body.bottom + 2.0),
-            Clearance::BelowLabel => (network.left, self.label.bottom + 2.0),
-            Clearance::BesideLabel => (self.label.right, network.top),
-            Clearance::BesideForm => (self.form.unwrap_or(self.body).right, network.top),
-            Clearance::BesideLabelBelowBody => (self.label.right, self.body.bottom + 2.0 * GAP),
+        let top = match clearance {
+            Clearance::None => network.top,
+            Clearance::BelowBody => self.body.bottom + 2.0,
+            Clearance::BelowLabel => self.label.bottom + 2.0,
         };
-        Rect { left, top, ..network }
+        Rect { top, ..network }
     }
 }
 

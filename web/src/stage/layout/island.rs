@@ -101,7 +101,7 @@ impl Layout {
             if a.right <= b.left {
                 let x = f64::midpoint(a.right, b.left);
                 // The wall also stands between two clients, unless their controls are in its way.
-                let first = [Some(self.client.label), self.form, self.switch];
+                let first = [Some(self.client.label), self.switch];
                 let is_free = first.into_iter().flatten().all(|part| part.right < x);
                 let second = (self.second_client).filter(|second| is_free && second.body.left > x);
                 (

@@ -12,15 +12,10 @@ pub(crate) const MANY_NODES_MIN: usize = 7;
 /// In a narrower area, a label at the left or right of the ring is below its disc, and points outwards.
 const TUCK_LABELS_BELOW_WIDTH: f64 = 560.0;
 
-/// The ratio of width to height of a [`Shape::Round`] ring, at most.
-const ROUND_ASPECT_RATIO: f64 = 1.15;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Shape {
     /// A ring that uses the width of its area, or islands side by side.
     Wide,
-    /// A ring that leaves the corners of a wide area free.
-    Round,
     /// Islands above one another.
     Stacked,
 }
@@ -89,7 +84,6 @@ impl Plan {
             let wide = fit(area.width(), |(at, _, extent)| [at.x, extent.left, extent.right]);
             let high = fit(area.height(), |(at, _, extent)| [at.y, extent.top, extent.bottom]);
             let max_aspect_ratio = match (self.label_detail, count >= MANY_NODES_MIN || self.compact) {
-                _ if self.shape == Shape::Round => ROUND_ASPECT_RATIO,
                 (LabelDetail::All, false) => 1.35,
                 (LabelDetail::All, true) => 1.9,
                 // In a low area, a flat ring is better than one without labels.

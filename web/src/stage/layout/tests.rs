@@ -5,22 +5,21 @@ use crate::stage::layout::*;
 /// Width and height of a stage, its insets, and the share of the height that the side panel has.
 type Window = (f64, f64, f64, f64, f64);
 
-const LAB: Window = (1_280.0, 578.0, 58.0, 100.0, 0.47);
-const LOW_LAB: Window = (1_024.0, 362.0, 44.0, 76.0, 0.47);
-const TOUR: Window = (1_280.0, 668.0, 26.0, 256.0, 0.0);
-const TABLET: Window = (768.0, 880.0, 58.0, 100.0, 0.47);
+const LAB: Window = (1_250.0, 490.0, 2.0, 2.0, 0.47);
+const LOW_LAB: Window = (1_024.0, 300.0, 2.0, 2.0, 0.47);
+const TOUR: Window = (1_250.0, 490.0, 2.0, 2.0, 0.0);
+const TABLET: Window = (768.0, 700.0, 2.0, 2.0, 0.47);
 const PHONE: Window = (390.0, 580.0, 54.0, 88.0, 0.0);
 const SMALL_PHONE: Window = (320.0, 500.0, 54.0, 88.0, 0.0);
 const EMBED: Window = (640.0, 286.0, 2.0, 2.0, 0.0);
 
 fn layout(count: usize, (width, height, top, bottom, share): Window, groups: &[Vec<usize>]) -> Layout {
     let size = Size::new(width, height);
-    let panel = Size::new(if share > 0.0 { width / 2.0 } else { 0.0 }, height * share);
     let frame = Frame {
-        panel,
-        has_form: share > 0.0,
-        // A lesson has a large sentence and no switch.
-        has_switch: (50.0..200.0).contains(&bottom),
+        below_board: height * share,
+        has_panel: share > 0.0,
+        // The lab has the switch, on a laptop and on a phone.
+        has_switch: share > 0.0 || (50.0..200.0).contains(&bottom),
         ..Frame::default()
     };
     Layout::new(
@@ -198,7 +197,7 @@ fn layout_of_a_stage_of_size_zero_has_finite_positions() {
 }
 
 #[test]
-fn line_of_the_client_goes_around_the_command_field_and_the_other_nodes() {
+fn line_of_the_client_goes_around_the_other_nodes() {
     for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE, (390.0, 510.0, 50.0, 50.0, 0.0)] {
         for groups in [vec![], vec![vec![0, 1], vec![2, 3, 4]]] {
             let layout = layout(5, window, &groups);
@@ -206,8 +205,6 @@ fn line_of_the_client_goes_around_the_command_field_and_the_other_nodes() {
                 layout.client_place(false).port,
                 layout.nodes.iter().map(|node| node.centre),
             );
-            let corner = layout.client_place(false).corner;
-            assert!(layout.form.is_none_or(|form| corner.y.min(port.y) >= form.bottom));
             for end in centres.clone() {
                 let bend = layout.client_bend(port, end).unwrap_or(port);
                 assert!(bend.y >= port.y.min(end.y), "{window:?} {groups:?}");

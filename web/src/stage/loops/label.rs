@@ -54,11 +54,7 @@ pub(super) fn taken(layout: &Layout) -> Vec<Rect> {
             ..position.label
         }
     });
-    labels
-        .chain(client)
-        .chain(layout.form)
-        .chain(layout.switch)
-        .collect()
+    labels.chain(client).chain(layout.switch).collect()
 }
 
 /// The areas that are [`taken`], and those of the crowns.
