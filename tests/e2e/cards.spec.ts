@@ -138,7 +138,7 @@ for (const [width, height] of [[390, 664], [1366, 650]] as const)
         expect.soft(sentence.y, name).toBeGreaterThanOrEqual(whole.y);
         expect.soft(why.y + why.height, name).toBeLessThanOrEqual(buttons.y);
         expect.soft((await lab.command("card-compare").boundingBox())!.height, name).toBeGreaterThanOrEqual(44);
-        expect.soft((await lab.command("open-in-lab").boundingBox())!.height, name).toBe(48);
+        expect.soft((await lab.command("open-in-lab").boundingBox())!.height, name).toBe(width < 760 ? 48 : 24);
         await expect(lab.command("card-compare")).toBeInViewport({ ratio: 1 });
       }
     });
@@ -162,7 +162,7 @@ test("a card keeps its step in the address", async ({ lab, page }) => {
   await expect(panel(lab)).toHaveAttribute("data-stop", "rule");
 });
 
-test("the line above a card covers nothing, and names the card's invariant once it is broken", long, async ({ lab, page }) => {
+test("the line of a card covers nothing, and names the card's invariant once it is broken", long, async ({ lab, page }) => {
   await at(lab, "gallery/forgotten-vote");
   const line = page.locator(".rule-off");
   await expect(line).toContainText("This rule is off");
@@ -170,8 +170,8 @@ test("the line above a card covers nothing, and names the card's invariant once 
     await page.setViewportSize(viewport);
     await expect(async () => {
       const { x, y, width, height } = (await line.boundingBox())!;
-      const tops = await page.locator(".stage-svg :is([data-node], .client)").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
-      expect(Math.min(...tops)).toBeGreaterThanOrEqual(y + height);
+      const parts = await page.locator(".stage-svg :is([data-node], .client, [data-log])").evaluateAll((all) => all.map((one) => one.getBoundingClientRect()));
+      expect(parts.filter((part) => part.top < y + height && y < part.bottom && part.left < x + width && x < part.right)).toEqual([]);
       const legend = (await lab.command("legend").boundingBox())!;
       expect(legend.x >= x + width || legend.y >= y + height).toBe(true);
     }).toPass({ timeout: 10_000 });

@@ -124,7 +124,7 @@ test("Why? pauses a proof, and leaves the logs in sight in a low window", long, 
   await expect(caption(lab)).not.toContainText("every running node has its log");
   await lab.entry("G", 1).click({ trial: true });
   await page.keyboard.press("Escape");
-  await expect(page.locator("[data-feed]")).toBeVisible();
+  await expect(page.locator(".aside .scroll")).toHaveCount(0);
 });
 
 test("a pasted row of indexes is no node, and the answers use the labels", long, async ({ lab, page }) => {

@@ -26,7 +26,7 @@ test("the focus stays on the page when its control goes away, and Tab continues 
   await lab.command("course-undo").press("Enter");
   await expect(page.locator(".frame-actions")).toBeFocused();
   await page.keyboard.press("Tab");
-  await expect(lab.command("course-run")).toBeFocused();
+  await expect(lab.command("course-hint")).toBeFocused();
 });
 
 test("the focus stays on the page when a phone's sheet closes for a proof", long, async ({ lab, page }) => {

@@ -117,7 +117,7 @@ test("a tour chapter can be presented", long, async ({ lab, page }) => {
   await expect.poll(() => page.url()).not.toBe(first);
   await page.screenshot({ path: "results/screens/slides-tour.png" });
   await press(lab, "Escape");
-  await expect(page.locator("header")).toHaveCount(1);
+  await expect(page.getByRole("banner")).toHaveCount(1);
 });
 
 for (const size of [
