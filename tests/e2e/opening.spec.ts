@@ -209,7 +209,7 @@ test("a cut between followers says why nothing changes, and offers the leader's 
 
 test("a repair shows nextIndex, and marks the column of the struck entry", long, async ({ lab, page }) => {
   await lab.open();
-  await expect(caption(lab)).toContainText("keeps writing", { timeout: 60_000 });
+  await expect(caption(lab)).toContainText("Your turn", { timeout: 60_000 });
   await expect(page.locator(".progress")).toHaveCount(0);
   await lab.command("split-network").click();
   await expect(caption(lab)).toContainText("two leaders", { timeout: 60_000 });

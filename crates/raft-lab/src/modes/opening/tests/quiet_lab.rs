@@ -23,7 +23,7 @@ const FAULTS: [(&str, Gesture); 9] = [
     ("You split", |lab, leader, _| lab.partition(&[leader], None)),
     ("You split", |lab, _, follower| lab.partition(&[follower], None)),
     ("You stalled", |lab, node, _| {
-        _ = lab.act(Action::StallDisk { node })
+        _ = lab.act(Action::StallDisk { node });
     }),
     ("You slowed", |lab, node, _| {
         crate::actions::cluster::slow_disk(lab, node);
