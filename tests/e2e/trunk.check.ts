@@ -16,6 +16,7 @@ async function tryThePage(lab: Lab, address: string): Promise<void> {
   await page.goto(`${address}?seed=2a&speed=1`);
   const leader = await lab.leader(60_000);
   await lab.submit("set x 57");
+  await lab.panel("feed");
   await expect(page.locator("[data-feed]")).toContainText("x=57 is committed");
 
   // No message covers a link between two followers.
