@@ -70,14 +70,14 @@ test("lab", async ({ lab, page }) => {
   await page.goto(`./#${COMMITTED}`);
   await expect(lab.entry("A", 3)).toHaveAttribute("data-status", "known");
   const callouts: Callout[] = [
-    ["command", '[data-form="submit"]', "right", 75, 0],
+    ["command", '[data-form="submit"]', "top", 0, -30],
     ["node", '[data-node="D"] [data-disc]', "left", -65, 0],
     ["election\ntimer", '[data-node="B"] .track', "top", 45, -45],
     ["link", '[data-link="B-C"] .line', "centre", 75, 20],
     ["message", ".message.heartbeat", "left", -85, -12],
-    ["caption", ".caption-why", "bottom", -190, 18],
-    ["log board", '[data-log="C"] [data-index="3"]', "right", 100, 0],
-    ["panel, with the story", ".story", "bottom", 0, 35],
+    ["caption", ".caption-says", "left", -70, 0],
+    ["log board", '[data-log="C"] [data-index="3"]', "right", 65, 0],
+    ["panel", '[data-command="tab-settings"]', "right", 60, 0],
     ["timeline", ".head-sign", "top", 0, -24],
   ];
   await save(page, "lab", await figure(page, ".app", callouts));
