@@ -8,12 +8,16 @@ use crate::Cluster;
 use std::fs::{self, File};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::sync::RwLock;
+use std::sync::Mutex;
+use std::thread;
 
 const GUIDE: &str = include_str!("../../../../docs/locks.md");
 
-/// The recipes give up on a node after a second, so a test that keeps all CPUs busy takes this lock for writing.
-static MACHINE: RwLock<()> = RwLock::new(());
+/// Each test of a recipe keeps the CPUs busy, so they take turns. Side by side, they starve a client that is still loading
+/// its library, and the recipes give up on a node after a second.
+static MACHINE: Mutex<()> = Mutex::new(());
+/// How many of a client's last lines a failed test shows.
+const SHOWN_LINES: usize = 5;
 
 /// Returns the one code block of the guide that contains `text`.
 fn recipe(text: &str) -> &'static str {
@@ -65,18 +69,27 @@ fn with_ports(program: &str, cluster: &Cluster) -> String {
 struct Client {
     process: Child,
     output: PathBuf,
+    errors: PathBuf,
 }
 
 impl Client {
     /// Runs the library's recipe, and then `program`.
     fn start(cluster: &Cluster, name: &str, library: Library, program: &str) -> Self {
-        let ((mut command, recipe), output) =
-            (library.recipe(), cluster.directory.join(format!("{name}.txt")));
-        command
+        let (mut command, recipe) = library.recipe();
+        let output = cluster.directory.join(format!("{name}.txt"));
+        let errors = cluster.directory.join(format!("{name}-errors.txt"));
+        let process = command
             .arg(with_ports(recipe, cluster) + program)
-            .stdin(Stdio::null());
-        let process = command.stdout(File::create(&output).unwrap()).spawn().unwrap();
-        Self { process, output }
+            .stdin(Stdio::null())
+            .stdout(File::create(&output).unwrap())
+            .stderr(File::create(&errors).unwrap())
+            .spawn()
+            .unwrap();
+        Self {
+            process,
+            output,
+            errors,
+        }
     }
 
     /// Returns the rest of each complete line that it has printed with this beginning.
@@ -102,12 +115,29 @@ impl Drop for Client {
     fn drop(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
+        // The test harness shows this only if the test fails.
+        for path in [&self.output, &self.errors] {
+            let text = fs::read_to_string(path).unwrap_or_default();
+            // Indented lines are stack traces.
+            let lines: Vec<_> = text
+                .lines()
+                .filter(|line| !line.starts_with([' ', '}']))
+                .collect();
+            let last = &lines[lines.len().saturating_sub(SHOWN_LINES)..];
+            eprintln!("{} ends with {last:?}", path.display());
+        }
+        if thread::panicking()
+            && let Ok(load) = fs::read_to_string("/proc/loadavg")
+        {
+            eprint!("load average: {load}");
+        }
     }
 }
 
 #[test]
 #[ignore = "needs Python with redis-py"]
 fn lock_recipe_gets_higher_tokens_after_the_leader_is_killed() {
+    let _alone = MACHINE.lock();
     let mut cluster = Cluster::start("lock-recipe", 3);
     // The worst case: the client also loses the sentinel that it asks first.
     cluster.make_leader(1);

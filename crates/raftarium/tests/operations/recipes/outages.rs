@@ -240,7 +240,7 @@ impl Outage {
 
 /// Runs the outages side by side, and prints the sums for each fault.
 fn assert_harmless(name: &str, outages: &[Outage]) {
-    let _shared = MACHINE.read();
+    let _alone = MACHINE.lock();
     let (waiting, sums) = (
         Mutex::new(outages.iter().enumerate()),
         Mutex::new(BTreeMap::new()),

@@ -177,7 +177,7 @@ impl Round {
 #[test]
 #[ignore = "needs Python with redis-py, Node.js and `npm ci`"]
 fn pipeline_at_a_stop_or_a_transfer_runs_once_or_raises_an_error() {
-    let _alone = MACHINE.write();
+    let _alone = MACHINE.lock();
     let mut failed = Vec::new();
     for seed in 0..outage_count(0).max(COMBINATIONS) {
         let round = Round::seeded(seed);
