@@ -327,6 +327,15 @@ fn http_api_serves_cluster_state_metrics_and_operator_commands() {
     statuses.sort_unstable();
     // The nodes of this test announce no addresses, so a follower cannot redirect the request to the leader.
     assert_eq!(statuses, [409, 503, 503]);
+    for address in ["admin:hunter@127.0.0.1:1", "127.0.0.1:1?password=hunter"] {
+        let body = format!(r#"{{"add": 9, "address": "{address}"}}"#);
+        let add = format!("POST /v1/members\nContent-Type: application/json\n\n{body}");
+        let mut responses = [0, 1, 2].map(|node| cluster.http(node, &add));
+        responses.sort_by_key(|response| response.status);
+        let [refused, ..] = responses;
+        refused.assert_status(400).assert_contains("a user or a password");
+        assert!(!refused.text.contains("hunter"), "{}", refused.text);
+    }
 }
 
 #[test]
