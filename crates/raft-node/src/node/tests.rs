@@ -40,7 +40,8 @@ fn leader_sends_no_snapshot_while_its_data_differs() {
 
 #[test]
 fn password_in_an_address_is_refused_and_not_repeated() {
-    let (id, new) = (NodeId(1), NodeId(2));
+    let id = NodeId(1);
+    let new = NodeId(2);
     let start = |change: fn(&mut Options)| {
         let mut options = Options::new(id, [id]);
         change(&mut options);
@@ -66,7 +67,9 @@ fn password_in_an_address_is_refused_and_not_repeated() {
 
 #[test]
 fn log_with_a_password_in_an_address_still_opens() {
-    let (id, new, disk) = (NodeId(1), NodeId(2), Memory::new());
+    let id = NodeId(1);
+    let new = NodeId(2);
+    let disk = Memory::new();
     let start = || {
         let transport = Local::new().join(id);
         let node = Node::start(
