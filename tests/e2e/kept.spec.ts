@@ -56,8 +56,7 @@ test("a lecture survives ten other links, in three tabs @chromium", async ({ lab
   await lab.choose("recent-runs");
   const lecture = page.locator('[data-recent="7"]');
   await expect(lecture).toContainText("Week 7: elections");
-  // The lecture and ten others. Tabs that save at the same moment can drop the same old run, and leave one for the next save.
-  expect([11, 12, 13]).toContain(await page.locator("[data-recent]").count());
+  await expect(page.locator("[data-recent]"), "the lecture and ten others").toHaveCount(11);
   expect(await findings(lab)).toEqual([]);
   for (const [width, height] of [[390, 664], [1366, 650]] as const) {
     await page.setViewportSize({ width, height });

@@ -101,7 +101,8 @@ fn spare(labs: &[SavedRun]) -> Vec<usize> {
 
 /// Returns the labs with a heading first, and otherwise the latest.
 pub(super) fn list(host: &dyn Host) -> Vec<Recent> {
-    let labs = all(host);
+    // Tabs that save at the same time do not see each other's new labs, and leave too many.
+    let labs = trim_to(SPARE_LABS_MAX, host);
     let mut list: Vec<_> = (labs.iter().enumerate())
         .map(|(at, lab)| Recent::of(lab, is_spare(&labs, at)))
         .collect();
@@ -153,17 +154,19 @@ pub(super) fn trim(host: &dyn Host) {
     trim_to(SPARE_LABS_MAX, host);
 }
 
-fn trim_to(spare_labs: usize, host: &dyn Host) {
+/// Returns the labs that are left.
+fn trim_to(spare_labs: usize, host: &dyn Host) -> Vec<SavedRun> {
     let mut labs = all(host);
     while let Some(&oldest) = spare(&labs).iter().skip(spare_labs).next_back() {
         host.write(&key(labs.remove(oldest).started_at), None);
     }
+    labs
 }
 
 /// Removes the lab with this start time, or all spare ones.
 pub(super) fn remove(started_at: Option<u64>, host: &dyn Host) {
     match started_at {
         Some(started_at) => _ = host.write(&key(started_at), None),
-        None => trim_to(0, host),
+        None => _ = trim_to(0, host),
     }
 }
