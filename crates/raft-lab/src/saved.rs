@@ -313,7 +313,7 @@ mod tests {
         assert_eq!((saved.started_at, saved.address.as_str()), (12_345, "?seed=7 x"));
         let mut back = Lab::new(Settings::plain(), 1, Speed::default()).unwrap();
         let run = opened(&saved);
-        back.restore(saved, run);
+        back.restore(saved, run, false);
         assert_eq!(back.cluster().fingerprint(), lab.cluster().fingerprint());
         assert_eq!(
             (back.now(), back.end(), back.speed()),
@@ -345,7 +345,7 @@ mod tests {
         let run = opened(&saved);
         let mut back = Lab::new(Settings::plain(), 1, Speed::default()).unwrap();
         back.begin_chapter(tour::chapter(0).unwrap(), Some(0), 0);
-        back.restore(saved, run);
+        back.restore(saved, run, false);
         assert!(!back.is_in_lesson());
         let (seed, fingerprint) = (back.cluster().seed(), back.cluster().fingerprint());
         back.go_home();

@@ -200,9 +200,10 @@ impl Lab {
     }
 
     /// Restores a saved lab. `run` is the run of its current branch, opened at the saved event.
-    pub fn restore(&mut self, saved: SavedRun, run: Run) {
+    /// `was_requested` is `true` if its address has asked for a certain run.
+    pub fn restore(&mut self, saved: SavedRun, run: Run, was_requested: bool) {
         let keeps_failing = saved.keeps_failing;
-        let is_of_bare_address = saved.address.is_empty() && default_run::has_its_settings(run.cluster());
+        let is_of_bare_address = !was_requested && default_run::has_its_settings(run.cluster());
         self.change(|parts, _| saved.restore(run, parts));
         self.change(|parts, modes| {
             modes.failing.switch(keeps_failing);

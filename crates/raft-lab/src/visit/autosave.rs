@@ -225,7 +225,8 @@ impl Autosave {
         self.started_at.set(last.started_at);
         self.base.set(self.base_of_last);
         self.is_edited.set(false);
-        lab.restore(last, run);
+        let was_requested = Start::from_query(&last.address).requests_run;
+        lab.restore(last, run, was_requested);
         if !is_stored {
             self.edited(lab);
         }

@@ -267,7 +267,7 @@ fn table_runs_with_extensions_once_the_user_has_chosen_them_also_after_a_reload(
     let saved = SavedRun::read(&lab.to_saved(0, "").unwrap()).unwrap();
     let run = Run::open(saved.recording().unwrap()).unwrap();
     let mut reloaded = lab_with(Variant::WithExtensions);
-    reloaded.restore(saved, run);
+    reloaded.restore(saved, run, false);
     reloaded.begin_at_table(&table);
     assert_eq!(reloaded.recording(), table.start().recording());
 }

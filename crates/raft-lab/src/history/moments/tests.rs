@@ -121,7 +121,7 @@ fn branch_shares_the_moments_before_it_and_both_survive_a_reload() {
     let saved = crate::saved::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
     let run = lab.run().clone();
     let mut reloaded = self::lab(1);
-    reloaded.restore(saved, run);
+    reloaded.restore(saved, run, false);
     for mut lab in [lab, reloaded] {
         assert_eq!(texts(&lab), ["one", "prefers three"]);
         assert_eq!(lab.history().lesson_title(), "Week 7");

@@ -113,6 +113,6 @@ fn failing_goes_on_after_a_reload() {
     let (mut lab, mut reloaded) = (start(), start());
     Command::KeepFailing.run(&mut lab);
     let saved = crate::saved::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
-    reloaded.restore(saved, lab.run().clone());
+    reloaded.restore(saved, lab.run().clone(), false);
     assert!(reloaded.modes().failing.is_on());
 }

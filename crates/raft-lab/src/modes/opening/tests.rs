@@ -40,7 +40,7 @@ fn reloaded(lab: &Lab) -> Lab {
     let mut run = Run::open(saved.recording().unwrap()).unwrap();
     run.seek_event(saved.event.unwrap());
     let mut lab = Lab::with_default_run(Speed::AUTO);
-    lab.restore(saved, run);
+    lab.restore(saved, run, false);
     lab
 }
 

@@ -60,7 +60,7 @@ fn any_saved_lab_is_read_back_and_damage_causes_no_panic() {
         let mut lab = new(1);
         let mut run = Run::open(saved.recording()?).ok()?;
         saved.event.inspect(|event| _ = run.seek_event(*event));
-        lab.restore(saved, run);
+        lab.restore(saved, run, false);
         lab.to_saved(5, "?a b")
     };
     sweep::for_seeds(400, |rng| {

@@ -2,13 +2,16 @@
 
 use super::browser::Tab;
 use crate::Lab;
+use crate::actions::client::submit;
 use crate::actions::scene::play_scene;
 use crate::modes::place::Place;
 use crate::narration::notices::Offer;
 use crate::scenes::Scene;
 use crate::visit::Visit;
 use crate::visit::layout::Overlay;
+use crate::visit::recent;
 use crate::visit::share::Subject;
+use raft_narration::topology::recipient::Recipient;
 use raft_sim::link::Link;
 use raft_sim::{Action, Instant, NodeId, Run, Saved, Settings};
 use std::collections::BTreeSet;
@@ -233,6 +236,32 @@ fn lecture_opens_in_sight_after_thirty_links_and_leaves_no_copies() {
     assert_eq!((lab.recording(), lab.history().moments().len()), (recording, 2));
     tab.reload();
     assert_eq!(typed_texts(&tab.visit.lab), lecture);
+}
+
+#[test]
+fn list_has_ten_spare_runs_although_a_tab_has_missed_the_writes_of_another() {
+    let mut tab = Tab::open("?seed=7", "");
+    for seed in 10..25 {
+        tab.type_address(&link(seed));
+    }
+    tab.visit.leave();
+    // The other tab has seen room for its run.
+    let text = tab.visit.lab.to_saved(1, "").unwrap();
+    assert!(recent::put(1, tab.now(), &text, &*tab.visit.host()));
+    let list = tab.visit.runs.autosave.recent();
+    assert_eq!(list.len(), 10);
+    assert!(list.iter().any(|run| run.started_at == 1));
+}
+
+#[test]
+fn client_rests_after_a_reload_unless_the_address_asks_for_a_run() {
+    for (query, rests) in [("", true), ("?lang=de&utm_source=mail", true), ("?seed=7", false)] {
+        let mut tab = Tab::open(query, "lab");
+        tab.change(|visit| visit.lab.advance_to(Instant(1_000_000)));
+        tab.change(|visit| assert!(submit(&mut visit.lab, "set y 1", Recipient::Leader)));
+        tab.reload();
+        assert_eq!(tab.visit.lab.is_client_resting(), rests, "{query}");
+    }
 }
 
 #[test]

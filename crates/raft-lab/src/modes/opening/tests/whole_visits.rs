@@ -96,7 +96,7 @@ impl Visit {
         let mut run = Run::open(saved.recording().unwrap()).unwrap();
         run.seek_event(saved.event.unwrap());
         let (mut lab, recording) = (Lab::with_default_run(Speed::default()), self.lab.recording());
-        lab.restore(saved, run);
+        lab.restore(saved, run, false);
         if (lab.recording(), lab.event()) != (recording, self.lab.event()) {
             self.findings.push("a reload changed the run".to_owned());
         }
