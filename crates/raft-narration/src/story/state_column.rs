@@ -25,7 +25,7 @@ pub struct NodeState {
 
 impl<'a> StateColumn<'a> {
     /// Prefers the key of a command that the `sentences` name, then one that differs between nodes, then the last one
-    /// written. Unless it is named, the counter of the routine writes comes last.
+    /// written. The counter of the routine writes nearly always differs, so that does not count.
     pub fn new(cluster: &'a Cluster, sentences: &[Marked]) -> Self {
         let machines = || cluster.node_ids().filter_map(|node| machine(cluster, node));
         let ahead = cluster.node_ids().max_by_key(|node| cluster.applied(*node));
@@ -43,7 +43,7 @@ impl<'a> StateColumn<'a> {
                 let told = commands.iter().take_while(|text| !has_key(text, key)).count();
                 let is_same = machines().all(|other| other.get(key) == Some(value));
                 let age = recent.iter().position(|recent| recent == key).unwrap_or(KEYS_MAX);
-                let rank = (told, is_counter(cluster, key), is_same, age, key);
+                let rank = (told, is_same || is_counter(cluster, key), age, key);
                 if !keys.contains(&key) && best.is_none_or(|best| rank < best) {
                     best = Some(rank);
                 }
@@ -91,15 +91,14 @@ fn is_counter(cluster: &Cluster, key: &str) -> bool {
     key == raft_sim::traffic::KEY && cluster.has_routine_writes()
 }
 
-/// Returns the keys that a node has written last, the latest first, without the counter.
+/// Returns the keys that a node has written last, the latest first.
 fn recent_keys(cluster: &Cluster, node: NodeId) -> Vec<String> {
     let Some(machine) = machine(cluster, node) else {
         return Vec::new();
     };
     let latest = machine.latest().map(|(key, _)| key.to_owned());
-    let choice = machine.iter().filter(|(key, _)| !is_counter(cluster, key));
     // This runs in every frame, so search the log only if there is something to choose.
-    let searched = if choice.count() > 1 {
+    let searched = if machine.iter().count() > 1 {
         SEARCHED_ENTRIES_MAX
     } else {
         0
@@ -113,7 +112,7 @@ fn recent_keys(cluster: &Cluster, node: NodeId) -> Vec<String> {
     });
     let mut keys = Vec::new();
     for key in latest.into_iter().chain(logged) {
-        if !is_counter(cluster, &key) && !keys.contains(&key) {
+        if !keys.contains(&key) {
             keys.push(key);
         }
         if keys.len() == KEYS_MAX {
@@ -209,14 +208,23 @@ mod tests {
     }
 
     #[test]
-    fn counter_of_the_routine_writes_pushes_no_other_key_out_of_sight() {
+    fn counter_is_in_sight_while_it_changes_and_keeps_the_last_typed_key_beside_it() {
         let mut cluster = cluster(&["set a 1", "set y 2", "set x 8"], &[]);
         cluster.act(crate::conditions::START_WRITING).unwrap();
+        cluster.run_until(cluster.now().plus(Micros::from_millis(500)));
         for _ in 0..40 {
             cluster.run_until(cluster.now().plus(Micros::from_millis(25)));
-            assert_eq!(rows(&cluster, None, 1), ["x=8 ...", "x=8 ..."]);
-            assert_eq!(rows(&cluster, None, 2)[0], "x=8, y=2 ...");
+            assert!(rows(&cluster, None, 1).iter().all(|row| row.starts_with("n=")));
+            assert!(rows(&cluster, None, 2)[0].ends_with(", x=8 ..."));
         }
-        assert!(rows(&cluster, Some("n=1"), 1)[0].starts_with("n="));
+        assert_eq!(rows(&cluster, Some("y=2"), 1)[0], "y=2 ...");
+    }
+
+    #[test]
+    fn typed_key_that_differs_comes_before_the_counter() {
+        let mut cluster = cluster(&["set x 5"], &["set x 8"]);
+        cluster.act(crate::conditions::START_WRITING).unwrap();
+        cluster.run_until(cluster.now().plus(Micros::from_millis(500)));
+        assert_eq!(rows(&cluster, None, 1), ["x=8 ...", "x=5"]);
     }
 }

@@ -25,7 +25,7 @@ pub(crate) fn findings(lab: &Lab) -> Vec<String> {
     };
     let shows = |key: &str| up.iter().all(|node| is_true(*node, key));
     let keys = Vec::from_iter(up.iter().flat_map(|node| pairs(*node)).map(|(key, _)| key));
-    // The counter of the routine writes is shown only if there is nothing else.
+    // The counter of the routine writes must not hide a difference in another key.
     let is_told = |key: &str| key != raft_sim::traffic::KEY || keys.iter().all(|other| *other == key);
     let told = |node| Vec::from_iter(pairs(node).into_iter().filter(|(key, _)| is_told(key)));
     let text = format!("{} {}", caption.says, caption.why);
@@ -36,7 +36,7 @@ pub(crate) fn findings(lab: &Lab) -> Vec<String> {
         _ if down.iter().any(|node| !line(*node).is_empty()) => "a stopped node has a state",
         _ if keys.is_empty() => return Vec::new(),
         Some(key) if !shows(key) => "not the key of the caption",
-        None if !keys.iter().any(|key| is_told(key) && shows(key)) => "not one key with its values",
+        None if !keys.iter().any(|key| shows(key)) => "not one key with its values",
         None if up.iter().any(|node| told(*node) != told(up[0]))
             && up.iter().all(|node| line(*node) == line(up[0])) =>
         {
