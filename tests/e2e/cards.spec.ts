@@ -133,7 +133,7 @@ for (const [width, height] of [[390, 664], [1366, 650]] as const)
       for (const name of NAMES) {
         await page.goto(`./?lang=${language}#gallery/${name}/rule-on`);
         await expect(page.locator(`[data-tour="${name}"] .course-why`)).toBeVisible();
-        const [whole, buttons] = [(await panel(lab).boundingBox())!, (await page.locator(".course-buttons, .frame-actions").boundingBox())!];
+        const [whole, buttons] = [(await panel(lab).boundingBox())!, (await page.locator(".frame-actions").boundingBox())!];
         const [sentence, why] = [(await page.locator(".course-caption").boundingBox())!, (await page.locator(".course-why").boundingBox())!];
         expect.soft(sentence.y, name).toBeGreaterThanOrEqual(whole.y);
         expect.soft(why.y + why.height, name).toBeLessThanOrEqual(buttons.y);

@@ -1239,14 +1239,6 @@ const AREAS: Record<string, Checks> = {
       await user.press("sheet-inspector");
       await says(page, "[data-sheet] [data-inspector] .standing", "follower");
     },
-    "close-field": async ({ user, page }) => {
-      await page.setViewportSize(PHONE);
-      await shows(page, "[data-popup]");
-      await page.locator("[data-client]").click();
-      await expect(page.locator('[data-field="command"]')).toBeFocused();
-      await user.press("close-field");
-      await expect(page.locator("[data-popup]")).toHaveCSS("opacity", "0");
-    },
     "step-details": async ({ user, page }) => {
       await page.setViewportSize(PHONE);
       await user.press("step");

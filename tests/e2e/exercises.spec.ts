@@ -4,7 +4,7 @@ import { expect, type Lab, long, test } from "./lab.ts";
 
 type Way = (lab: Lab) => Promise<void>;
 
-const button = (lab: Lab) => lab.page.locator('.frame-actions > button:not(.quiet-button, :last-child)').click({ timeout: 10_000 });
+const button = (lab: Lab) => lab.page.locator('.frame-offers > button').click({ timeout: 10_000 });
 
 async function choose(lab: Lab, node: string, label: string): Promise<void> {
   await lab.node(node).locator("[data-disc]").click();

@@ -135,8 +135,8 @@ test.describe("by touch", () => {
       .sort((a, b) => b.x - a.x)[0];
     if (!box) throw new Error("the message is not on the stage");
     await tap(page, { x: box.x + box.width / 2 - 6, y: box.y + box.height / 2 + 3 });
-    await page.screenshot({ path: "results/screens/control-handy-phone-light.png" });
-    const drop = page.locator('.handy [data-command="drop-message"]');
+    await page.screenshot({ path: "results/screens/control-card-phone-light.png" });
+    const drop = page.locator('[data-actions] [data-command="drop-message"]');
     await expect(drop).toBeVisible();
     const size = await drop.boundingBox();
     expect(size?.height).toBeGreaterThanOrEqual(44);

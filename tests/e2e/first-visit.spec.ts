@@ -2,7 +2,7 @@
 import { loadAfresh, daily, editStorage, expect, findings, long, test, type Lab } from "./lab.ts";
 import { settle } from "./waits.ts";
 
-const BELOW_HEADER = ".main, .transport";
+const BELOW_HEADER = ".main";
 const INVITATIONS = ["try-stop", "try-split", "try-heal"];
 
 const invitation = (lab: Lab) => lab.page.locator("[data-invitation]");

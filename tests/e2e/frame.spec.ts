@@ -16,7 +16,7 @@ async function watchOpening(lab: Lab): Promise<void> {
 
 async function enterLab(lab: Lab): Promise<void> {
   await lab.page.locator('[data-door="lab"]').click();
-  await expect(lab.command("stop-leader")).toBeVisible();
+  await expect(lab.command("scenes")).toBeVisible();
   await lab.page.evaluate(() => nextFrame().then(settled));
 }
 
@@ -36,8 +36,8 @@ function count(): { controls: number; words: number } {
   return { controls: controls.length, words };
 }
 
-for (const [width, height] of [[1366, 650], [1920, 1080], [1024, 768]] as const)
-  test(`stage, caption and strong button have one place in opening, lab, chapter and card: ${width}x${height}`, daily(width === 1366), async ({ lab, page }) => {
+for (const [width, height] of [[1366, 650], [390, 664], [1920, 1080], [1024, 768], [844, 390]] as const)
+  test(`stage, caption and strong button have one place in opening, lab, chapter and card: ${width}x${height}`, daily(width === 1366 || width === 390), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     const frame = () => boxes(page, ".stage, .frame-caption, .frame-actions > :last-child");
     const picture = () => boxes(page, "[data-disc], [data-log] [data-index], .frame-caption");

@@ -76,7 +76,7 @@ function pointing(page: Page, press: (at: Point) => Promise<void>): Hand {
       return (await page.locator('[data-message][tabindex="0"]').first().getAttribute("data-message")) ?? "";
     },
     async write(text) {
-      await on((await page.locator("[data-popup]").count()) > 0 ? "[data-client]" : field);
+      await on(field);
       // Text comes from an on-screen keyboard or is pasted with the mouse, so the page gets no key events.
       await page.keyboard.insertText(text);
       await on('[data-form="submit"]:visible [data-command="submit"]');

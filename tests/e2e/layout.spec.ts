@@ -24,7 +24,7 @@ for (const [width, height] of [[390, 844], [320, 568], [780, 493], [1280, 720]] 
                 if (apart < a.width + 6) found.push(`nodes ${apart.toFixed()} apart`);
               }
             });
-            const foot = document.querySelector(".frame-caption, .stage-foot")!.getBoundingClientRect();
+            const foot = document.querySelector(".frame-caption")!.getBoundingClientRect();
             if (foot.top < room.bottom - 1) found.push("what is told of them lies on a stage");
           }
           if (document.documentElement.scrollWidth > innerWidth) found.push("scrolls sideways");

@@ -275,31 +275,6 @@ test("a hint says what a click on a link does", long, async ({ lab, page }) => {
   await expect(hint).toHaveCount(0);
 });
 
-test("on a phone, the hint about the two gestures stays until both have been used, and then teaches the drag", long, async ({ lab, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await lab.open({ seed: "2a", speed: "1/1000" });
-  const hint = page.locator("[data-first-click]");
-  for (const state of ["stopped", "running"]) {
-    await lab.node("B").locator("[data-disc]").click();
-    await expect(lab.node("B")).toHaveAttribute("data-state", state);
-  }
-  await expect(hint).toBeAttached();
-  await page.reload();
-  await expect(hint).toBeAttached();
-  await lab.clickLink("C-D");
-  await expect(hint).toHaveCount(0);
-
-  const next = page.locator("[data-first-drag]");
-  await expect(next).toContainText("Drag a line");
-  const top = (await lab.node("A").locator("[data-disc]").boundingBox())!;
-  await page.mouse.move(top.x + 3 * top.width, top.y + top.height);
-  await page.mouse.down();
-  await page.mouse.move(top.x - 2 * top.width, top.y + 1.5 * top.height, { steps: 4 });
-  await page.mouse.up();
-  await expect(lab.link("A-C")).toHaveAttribute("data-cut", "both");
-  await expect(next).toHaveCount(0);
-});
-
 test("a partition is chosen by selecting nodes while the simulation is paused", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   const leader = await lab.leader();

@@ -6,9 +6,9 @@ import { settle } from "./waits.ts";
 
 /** What a notice must not cover: nodes, captions, tasks and hints, buttons, and the controls of an open dialog. */
 const FREE = [
-  ".caption-says", ".caption-why", ".course-caption", ".course-task", ".course-says .quiet", ".course-hint", ".course-news", ".task-steps li", ".course-judged", ".course-buttons button", ".frame-bar button",
+  ".caption-says", ".caption-why", ".course-caption", ".course-task", ".course-task .quiet", ".course-hint", ".course-news", ".task-steps li", ".course-judged", ".frame-bar button",
   ".difference p", ".difference dt", ".difference dd", ".difference button", "[data-disc]",
-  ".sheet header button", ".transport button", '[data-compact="false"] .top nav a',
+  ".sheet header button", '[data-compact="false"] .top nav a',
   ".dialog-body :is(button, input, select, label)",
 ].join(", ");
 
@@ -109,7 +109,7 @@ for (const [width, height] of [[1280, 720], [390, 844], [320, 568]] as const)
       expect(found).toEqual({});
     });
 
-test("a notice is inside the window of a small phone although eleven nodes make the stage taller", long, async ({ lab, page }) => {
+test("a notice is inside the window of a small phone although eleven nodes make the page taller", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
   await page.goto("./?seed=2a&nodes=11&speed=10");
   await lab.leader();
@@ -118,7 +118,7 @@ test("a notice is inside the window of a small phone although eleven nodes make 
   await page.locator('[data-command="preset-wan"]').click();
   await lab.command("close-panel").click();
   await page.evaluate(() => void scrollTo(0, 0));
-  await expect.poll(async () => (await page.locator("#stage").boundingBox())!.height).toBeGreaterThan(568);
+  await expect.poll(async () => (await page.locator(".app").boundingBox())!.height).toBeGreaterThan(568);
   await settle(page);
   expect(await covered(lab)).toEqual([]);
 });

@@ -106,7 +106,8 @@ for (const [width, height] of [[1366, 650], [390, 664]] as const)
     });
     expect(Math.max(...channels) - Math.min(...channels), "the majority's side is grey").toBeLessThan(5);
 
-    const controls = await boxes(".frame-bar > .play, .frame-bar > div > *");
+    // A phone has the stages above the buttons.
+    const controls = await boxes(`.frame-bar > .play, .frame-actions > *${width < 640 ? "" : ", .frame-place > *"}`);
     expect(Math.max(...controls.map((box) => box.top)), "the controls are side by side").toBeLessThan(Math.min(...controls.map((box) => box.bottom)));
     expect(await page.evaluate(() => document.body.scrollHeight), "the page does not scroll").toBe(height);
   });

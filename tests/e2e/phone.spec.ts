@@ -104,12 +104,11 @@ for (const [width, height] of [
         expect(await overlaps(page, "[data-notice]", ".caption-says")).toEqual([]);
         expect(await overlaps(page, "[data-notice]", "[data-disc]")).toEqual([]);
         expect(await overlaps(page, "[data-notice]", ".label text")).toEqual([]);
-        expect(await overlaps(page, "[data-notice]", ".stage-tools button")).toEqual([]);
+        expect(await overlaps(page, "[data-notice]", ".frame-bar button")).toEqual([]);
         await lab.command("dismiss").click();
         await drop(lab, [{ name: "a.json", content: "nonsense" }]);
         await expect(page.locator("[data-notice]")).toBeVisible();
         expect(await overlaps(page, "[data-notice]", ".caption-says")).toEqual([]);
-        // An error takes the toolbar's place, and the command field opens above both.
         await tap(page, page.locator("[data-client] .client-body"));
         await lab.command("submit").click({ trial: true });
       });
@@ -160,7 +159,7 @@ for (const [width, height] of [
         await compare(lab);
         await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(3);
         await expect(page.locator(".difference dd").first()).toBeVisible();
-        const hands = ["play", "speed"];
+        const hands = ["play", (await lab.isPaused()) ? "step" : "speed"];
         const away = await page.evaluate((hands) =>
           hands.filter((name) => {
             const box = [...document.querySelectorAll(`[data-command="${name}"]`)].find((one) => one.checkVisibility())?.getBoundingClientRect();
@@ -170,8 +169,8 @@ for (const [width, height] of [
           }), hands);
         expect(away).toEqual([]);
         const steps = await seen(page, "[data-disc]");
-        const time = await seen(page, ".transport-buttons button");
-        for (const disc of steps) expect(disc.bottom).toBeLessThanOrEqual(time[0]?.top ?? 0);
+        const bar = (await page.locator(".frame-bar").boundingBox())!;
+        for (const disc of steps) expect(disc.bottom).toBeLessThanOrEqual(bar.y);
       });
     });
 
@@ -200,7 +199,7 @@ test.describe("with the browser's bars", () => {
     await lab.pause();
     for (const [width, height] of [[390, 664], [360, 640], [375, 553], [320, 568]] as const) {
       await page.setViewportSize({ width, height });
-      for (const part of [lab.timeline(), lab.command("play"), lab.command("speed"), lab.command("sheet-feed")])
+      for (const part of [lab.timeline(), lab.command("play"), lab.command("step"), lab.command("submit"), lab.command("sheet-feed")])
         await expect(part, `${width}x${height}`).toBeInViewport({ ratio: 0.99 });
       await expect(page.locator(".label[data-role] .fact").first()).toHaveText(width === 390 ? /term 1/ : /t(erm )?1/);
     }
@@ -226,34 +225,28 @@ test.describe("with the browser's bars", () => {
     expect(await page.evaluate(() => Math.max(document.body.scrollHeight, document.documentElement.scrollHeight))).toBe(664);
   });
 
-  test("a tap on the client opens the command field, and sending or closing puts it away", async ({ lab, page }) => {
+  test("a tap on the client leads to the command field, which is wide until its text is sent", async ({ lab, page }) => {
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();
-    const form = page.locator('[data-form="submit"]');
+    const field = page.locator('[data-field="command"]');
     const client = (await page.locator("[data-client] .client-body").boundingBox())!;
-    const discs = await seen(page, "[data-disc]");
-    for (const button of ["close-field", "submit"]) {
-      await expect(form).toHaveCSS("opacity", "0");
-      // A finger may miss the outline.
-      await tap(page, { x: client.x + client.width / 2, y: client.y + 40 });
-      await expect(form.locator("input")).toBeFocused();
-      await expect(form).toHaveCSS("opacity", "1");
-      expect(await seen(page, "[data-disc]")).toEqual(discs);
-      expect(await overlaps(page, ".submit :is(button, select)", "[data-disc], .keep-writing span")).toEqual([]);
-      if (button === "submit") await page.keyboard.insertText("y=7");
-      else expect(await findings(lab)).toEqual([]);
-      await tap(page, lab.command(button));
-      await expect(page.locator("[data-client]")).toBeFocused();
-    }
+    const [discs, narrow, send] = [await seen(page, "[data-disc]"), await field.boundingBox(), await lab.command("submit").boundingBox()];
+    // A finger may miss the outline.
+    await tap(page, { x: client.x + client.width / 2, y: client.y + 40 });
+    await expect(field).toBeFocused();
+    await page.keyboard.insertText("y=7");
+    expect((await field.boundingBox())!.width).toBeGreaterThan(2 * narrow!.width);
+    expect([await seen(page, "[data-disc]"), await lab.command("submit").boundingBox()]).toEqual([discs, send]);
+    expect(await overlaps(page, ".submit :is(input, button, select)", "[data-disc], .caption p, .play")).toEqual([]);
+    expect(await findings(lab)).toEqual([]);
+    await tap(page, lab.command("submit"));
     await expect(page.locator("[data-client]")).toHaveAccessibleName(/y.*7/);
-    await expect(form).toHaveCSS("opacity", "0");
+    await expect.poll(() => field.boundingBox()).toEqual(narrow);
     await page.locator("[data-client]").press("Enter");
-    await expect(form.locator("input")).toBeFocused();
+    await expect(field).toBeFocused();
     await page.keyboard.press("Escape");
     await tap(page, lab.command("sheet-feed"));
     await expect(page.locator("[data-sheet] [data-feed]")).toBeVisible();
-    await lab.choose("table-view");
-    await expect(form, "the table has no client").toHaveCSS("opacity", "1");
   });
 
   test("held sideways, the lab gives the board half of the width", async ({ lab, page }) => {

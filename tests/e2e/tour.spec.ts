@@ -189,7 +189,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await page.setViewportSize(viewport);
     await page.emulateMedia({ reducedMotion: "reduce" });
     await at(lab, "tour/elections/first");
-    const button = () => page.locator(".course-buttons > :nth-child(2), .frame-actions > :last-child").boundingBox();
+    const button = () => page.locator(".frame-actions > :last-child").boundingBox();
     const [nodes, middle] = [await nodePositions(page), await button()];
     // One stop with a question, and one with an exercise.
     for (const [stop, command] of [["write/commit", "course-continue"], ["elections/stop-leader", "course-hint"]] as const) {
@@ -365,7 +365,7 @@ test("the explanation of a word does not cover the caption", long, async ({ lab,
     await words.nth(word).focus();
     const { tooltipBottom, paragraphTop } = await words.nth(word).evaluate((word) => {
       const tooltipStyle = getComputedStyle(word, "::after");
-      const block = word.closest(".course-says, .frame-caption")?.getBoundingClientRect();
+      const block = word.closest(".frame-caption")?.getBoundingClientRect();
       return { tooltipBottom: (block?.bottom ?? 0) - Number.parseFloat(tooltipStyle.bottom), paragraphTop: word.closest("p")?.getBoundingClientRect().top ?? 0 };
     });
     expect(tooltipBottom).toBeLessThanOrEqual(paragraphTop);

@@ -46,7 +46,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await page.setViewportSize(viewport);
     const { leader } = await openTraffic(lab, "1/2");
     const [dots, label] = [lab.timeline().locator(".writes"), lab.timeline().locator("[data-outage]").first()];
-    const bar = await page.locator(".transport, .frame-bar").boundingBox();
+    const bar = await page.locator(".frame-bar").boundingBox();
     await expect(dots).toHaveCount(1);
     await lab.pause();
     for (const node of [leader, ...(await lab.inRole("follower")).slice(0, 2)]) await toggle(lab, node);
@@ -61,7 +61,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
     await expect(label).toHaveText(final);
     // For a whole SVG text, the browser may compute 0.9999997.
     await expect(label).toBeInViewport({ ratio: 0.9999 });
-    expect(await page.locator(".transport, .frame-bar").boundingBox()).toEqual(bar);
+    expect(await page.locator(".frame-bar").boundingBox()).toEqual(bar);
   });
 }
 

@@ -39,7 +39,7 @@ function look(): View {
     subject: list ?? (strip || lesson || (table === undefined ? "lab" : table + data("[data-can-win]", "canWin"))),
     progress: [
       data('[data-answer][aria-pressed="true"]', "answer"),
-      text(".practice [data-mark], .practice :is(.course-buttons, .lesson-place) .quiet"),
+      text(".practice [data-mark], .practice .lesson-place .quiet"),
       all(".course[data-challenge]").length > 0 ? faults : "",
       /You \w+ your bet/.exec(text('[data-dialog="strip"]')) ?? "",
     ].join("|"),
@@ -254,7 +254,7 @@ class Walk {
   canReach(selector: string): Promise<boolean> {
     return this.page.evaluate((selector) => {
       const found = [...document.querySelectorAll(selector)].find((one) => one.checkVisibility({ visibilityProperty: true }));
-      const isCovered = found?.closest("[inert]") || (document.querySelector("[data-sheet]:not(:has([data-logs]))") && found?.closest(".stage-foot"));
+      const isCovered = found?.closest("[inert]") || (document.querySelector("[data-sheet]:not(:has([data-logs]))") && found?.closest(".frame-caption"));
       return found !== undefined && !isCovered;
     }, selector);
   }

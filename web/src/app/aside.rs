@@ -104,7 +104,7 @@ impl App {
     /// Returns `true` if the panel takes the lower part of the board's column. A chapter has only the legend and the settings.
     pub(super) fn has_open_panel(&self) -> bool {
         let Visit { lab, layout, .. } = &self.visit;
-        if !self.is_framed() || self.is_newcomer() || self.is_editing() {
+        if !self.is_framed() || layout.compact || self.is_newcomer() || self.is_editing() {
             false
         } else if layout.slides {
             self.presents_step() || self.has_task()
@@ -130,9 +130,18 @@ impl App {
         html! {
             if let Some(shown) = self.shown.step.as_ref().filter(|_| self.presents_step()) {
                 <aside class="aside slides-step"><div class="scroll">{ step::parts(shown, page) }</div></aside>
+            } else if self.visit.layout.compact {
+                { self.task_band(ctx) }
             } else if self.has_open_panel() {
                 <aside class="aside slides-step"><div class="scroll">{ task::view(page, &self.tour.onpress()) }</div></aside>
             }
+        }
+    }
+
+    /// Renders the task of a challenge on a phone, where it is always in sight.
+    pub(super) fn task_band(&self, ctx: &Context<Self>) -> Html {
+        html! {
+            if self.has_task() { <aside class="task-band scroll">{ task::view(&self.page(ctx), &self.tour.onpress()) }</aside> }
         }
     }
 
@@ -143,14 +152,15 @@ impl App {
     }
 
     fn panel_head(&self, ctx: &Context<Self>, open: Option<Panel>) -> Html {
-        let (page, is_in_chapter) = (&self.page(ctx), self.visit.lab.is_in_chapter());
+        let page = &self.page(ctx);
+        let is_in_chapter = self.visit.lab.is_in_chapter();
         let heading = match open {
             Some(Panel::Legend) => Some(legend_texts::LEGEND_TITLE.into()),
             Some(Panel::Inspector) if self.is_editing() => Some(self.inspector_title()),
             Some(Panel::Settings) if is_in_chapter => Some(Command::Settings.label().into()),
             _ => None,
         };
-        let has_status = page.is_framed && !self.is_editing();
+        let has_status = !self.is_editing();
         let variant = (page.facts.noteworthy_variant).filter(|_| has_status && !page.facts.real.replays);
         // The task of a challenge stays.
         let can_close = open.is_some_and(|open| open != Panel::Task);
@@ -158,7 +168,8 @@ impl App {
             <header class="panel-head">
                 if let Some(heading) = heading { <h2>{ heading }</h2> } else if open.is_some() || !is_in_chapter { { self.tabs(ctx, open) } }
                 if let Some(variant) = variant { <p class="variant" data-variant={variant.name()}>{ variant_name(variant).now() }</p> }
-                if has_status {
+                // A phone has it in the header.
+                if has_status && !page.layout.compact {
                     <CommandButton command={Command::Legend} icon={Some(Icon::Legend)} icon_only={open.is_some()} class="tool"
                                    facts={page.facts} onclick={page.on(Request::Command)} />
                 }
@@ -173,11 +184,9 @@ impl App {
     /// Without `open`, the panel has only its head.
     fn panel_view(&self, ctx: &Context<Self>, open: Option<Panel>) -> Html {
         // On a phone, the sheet covers the caption.
-        let in_caption = self
-            .shown
-            .caption
-            .line
-            .filter(|_| self.is_interactive() && self.is_framed() && !self.visit.lab.is_in_lesson());
+        let in_caption = self.shown.caption.line.filter(|_| {
+            self.is_interactive() && !self.visit.layout.compact && !self.visit.lab.is_in_lesson()
+        });
         let is_of_feed = self.visit.lab.history().side() == Side::Current;
         let shown_step = self.shown.step.as_ref().filter(|_| is_of_feed);
         html! {
@@ -250,24 +259,11 @@ impl App {
         step::opener(self.visit.layout.shows(Panel::Feed), onclick)
     }
 
-    /// Renders the buttons of the selected message on a phone, and the one that opens the sheet.
-    pub(super) fn phone_button_row(&self, ctx: &Context<Self>) -> Html {
-        let shows_message_commands = self.shown.facts.message;
-        let commands = Command::FOR_MESSAGE
-            .into_iter()
-            .filter(|command| shows_message_commands && *command != Command::DelayMessageMore);
-        html! {
-            <div class="handy-row" data-treats={shows_message_commands.then_some("true")}>
-                { for commands.map(|command| html! {
-                    <CommandButton {command} facts={self.shown.facts} class="large" onclick={self.page(ctx).on(Request::Command)} />
-                }) }
-                { self.sheet_button(ctx, "large") }
-            </div>
-        }
-    }
-
     /// Renders the button that opens the sheet of a phone, with the story or with the details of the selection.
-    pub(super) fn sheet_button(&self, ctx: &Context<Self>, class: &'static str) -> Html {
+    pub(super) fn sheet_button(&self, ctx: &Context<Self>) -> Html {
+        if !self.visit.layout.compact {
+            return Html::default();
+        }
         // A message stays selected after it has arrived, but must not keep the story away.
         let is_gone = matches!(&*self.shown.inspector, Inspector::Message(card) if !card.travels)
             && !self.visit.layout.shows(Panel::Inspector);
@@ -276,7 +272,7 @@ impl App {
             false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
         };
         html! {
-            <button type="button" class={classes!("button", class)} data-command={name} aria-expanded={if self.visit.layout.shows(to) { "true" } else { "false" }}
+            <button type="button" class="button quiet-button sheet-button" data-command={name} aria-expanded={if self.visit.layout.shows(to) { "true" } else { "false" }}
                     onclick={panel(ctx).reform(move |_| side_panel::Msg::Sheet(to))}>
                 if self.shown.invariants.broken() > 0 { { status_icon(true) } }
                 { label }

@@ -1,10 +1,11 @@
 //! Tells the stylesheets what the page contains, in the attribute `data-has` of `.app`.
 //!
-//! A rule such as `.app:has(.sheet) .scenes` could find that out itself. But Chromium then recalculates the
+//! A rule such as `.app:has(.sheet) .caption` could find that out itself. But Chromium then recalculates the
 //! styles of the whole page whenever the stage adds or removes an element.
 
 use crate::app::App;
 use crate::features::challenges::controls as challenge;
+use crate::features::inspector::content::Inspector;
 use crate::features::layout::Panel;
 use crate::features::lessons::LessonPanel;
 use crate::stage::CROWDED_NODE_COUNT;
@@ -16,14 +17,15 @@ impl App {
         let is_full_page = self.embed.is_none() && !layout.slides && !self.is_newcomer();
         let sheet = layout.sheet.filter(|_| is_full_page && layout.compact);
         let notice = shown.notice.as_ref().filter(|_| is_full_page);
-        let has_hint = is_full_page && !layout.compact && self.scene_hint().is_some();
-        let has_answer = self.visit.lab.selected().cause().why.is_some();
+        let has_hint = is_full_page && self.scene_hint().is_some();
+        let has_only_answer = self.visit.lab.selected().cause().why.is_some()
+            && layout.shows(Panel::Inspector)
+            && *shown.inspector == Inspector::Nothing
+            && !shown.facts.has_given_logs;
         let has_challenge = matches!(shown.lesson, Some(LessonPanel::Challenge(_)));
         let has_step_sheet = shown.step.is_some() && sheet == Some(Panel::Feed);
         let is_comparing = self.controls.comparison.is_open();
         let parts = [
-            ("answer", has_answer),
-            ("answer-sheet", has_answer && sheet == Some(Panel::Inspector)),
             ("caption", is_full_page && shown.lesson.is_none()),
             ("challenge", has_challenge),
             ("comparison", is_comparing),
@@ -36,11 +38,10 @@ impl App {
                 "many-nodes",
                 self.visit.lab.cluster().nodes() as usize >= CROWDED_NODE_COUNT,
             ),
-            ("mistake", notice.is_some_and(|notice| notice.is_error)),
             ("notice", notice.is_some() || has_hint),
             ("offers", notice.is_some_and(|notice| !notice.offers.is_empty())),
+            ("only-answer", has_only_answer),
             ("page", layout.full_page.is_some()),
-            ("phone-lab", self.is_phone_lab()),
             ("sheet", sheet.is_some()),
             ("step", shown.step.is_some()),
             (

@@ -3,7 +3,6 @@
 use crate::app::{App, Msg};
 use crate::features::branches::state as branches;
 use crate::features::command_button::command_button;
-use crate::features::embed::state as embed;
 use crate::features::given::view as logs;
 use crate::features::opening::view as opening;
 use crate::features::present::state as present;
@@ -14,7 +13,7 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::{Transport, play_button};
 use crate::features::tour::state as tour;
 use crate::i18n;
-use crate::stage::nouns;
+use crate::stage::caption;
 use crate::ui::frame::Bands;
 use raft_lab::command::Command;
 use raft_lab::modes::presentation::Section;
@@ -22,10 +21,9 @@ use raft_narration::story::why::Question;
 use yew::prelude::*;
 
 impl App {
-    /// Returns `true` if the page has the frame. On a phone, only the opening has it.
-    pub(super) fn is_framed(&self) -> bool {
-        let layout = &self.visit.layout;
-        self.is_newcomer() || self.embed.is_none() && !layout.compact && !layout.is_printing
+    /// Returns `false` in another page and on paper.
+    pub(super) const fn is_framed(&self) -> bool {
+        self.embed.is_none() && !self.visit.layout.is_printing
     }
 
     pub(super) fn frame_foot(&self, ctx: &Context<Self>) -> Html {
@@ -39,7 +37,7 @@ impl App {
             bands.pause = play_button(page.facts, &page.on(Request::Command));
             bands.place = match is_presented {
                 true => html! { <>{ self.frames.head.clock_view() }{ present::leave_button(page) }</> },
-                false => self.transport(ctx),
+                false => html! { <>{ self.transport(ctx) }{ self.sheet_button(ctx) }</> },
             };
         }
         if self.has_form_in_bar() {
@@ -51,10 +49,8 @@ impl App {
             return lesson;
         }
         if is_presented {
-            (bands.actions, bands.caption) = (
-                present::stop_buttons(page),
-                embed::plain_caption(&self.shown.caption),
-            );
+            bands.actions = present::stop_buttons(page);
+            bands.caption = caption::view(&self.shown.caption, Html::default());
         } else {
             bands.actions = html! { <>{ self.lab_actions(ctx) }{ bands.actions }</> };
             bands.caption = match self.visit.lab.history().compared() {
@@ -65,7 +61,7 @@ impl App {
         html! { <div class="frame-foot">{ bands.html() }</div> }
     }
 
-    fn has_form_in_bar(&self) -> bool {
+    pub(super) fn has_form_in_bar(&self) -> bool {
         let lab = &self.visit.lab;
         let is_wanted = match lab.is_in_chapter() {
             true => lab.is_in_exercise(),
@@ -75,7 +71,7 @@ impl App {
     }
 
     /// Returns `true` if the buttons of the lab's faults and scenes are offered.
-    pub(super) fn has_scenes(&self) -> bool {
+    fn has_scenes(&self) -> bool {
         self.visit.lab.presentation().section == Section::Lab
             && !self.controls.comparison.is_open()
             && self.shown.live.is_none()
@@ -91,7 +87,7 @@ impl App {
                 { logs::proof_buttons(page) }
             } else if self.has_scenes() {
                 { scenes::row(page, self.controls.scenes.current(&self.visit.lab)) }
-            } else if let Some(command) = self.undoing_command() {
+            } else if let Some(command) = scenes::undoing_command(&page.facts) {
                 { command_button(page, command, "scene") }
             } else if can_act {
                 { command_button(page, Command::Partition, "scene") }
@@ -99,39 +95,26 @@ impl App {
         }
     }
 
-    /// Returns the command that undoes all present faults.
-    pub(super) fn undoing_command(&self) -> Option<Command> {
-        let facts = &self.shown.facts;
-        match facts.has_faulty_node && Command::RepairAll.available(facts) {
-            true => Some(Command::RepairAll),
-            false => facts.cut.then_some(Command::HealAll),
-        }
-    }
-
     pub(super) fn lab_caption(&self, ctx: &Context<Self>) -> Html {
-        let (page, caption) = (&self.page(ctx), &self.shown.caption);
-        html! {
-            <div class="caption" data-caption="">
-                <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
-                <p class="caption-why">
-                    { nouns::sentence(&caption.marked[1]) }
-                    { remedy(page, caption.remedy.as_ref()) }
-                    if caption.waits { { continue_button(page) } }
-                    if let Some(event) = caption.explained {
-                        <button type="button" class="why-link" data-command="why-caption" data-why={event.0.to_string()}>
-                            { i18n::WHY_BUTTON.now() }
-                        </button>
-                    }
-                </p>
-                { self.step_opener(ctx) }
-            </div>
-        }
+        let page = &self.page(ctx);
+        let caption = &self.shown.caption;
+        let buttons = html! { <>
+            { remedy(page, caption.remedy.as_ref()) }
+            if caption.waits { { continue_button(page) } }
+            if let Some(event) = caption.explained {
+                <button type="button" class="why-link" data-command="why-caption" data-why={event.0.to_string()}>
+                    { i18n::WHY_BUTTON.now() }
+                </button>
+            }
+        </> };
+        html! { <div class="caption" data-caption="">{ caption::lines(caption, buttons) }{ self.step_opener(ctx) }</div> }
     }
 
-    pub(super) fn transport(&self, ctx: &Context<Self>) -> Html {
-        let (page, time) = (&self.page(ctx), ctx.link().callback(Msg::Timeline));
+    fn transport(&self, ctx: &Context<Self>) -> Html {
+        let page = &self.page(ctx);
+        let time = ctx.link().callback(Msg::Timeline);
         html! {
-            <Transport is_in_bar={page.is_framed} view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
+            <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
                        facts={self.shown.facts} oncommand={page.on(Request::Command)} onseek={time.reform(timeline::Msg::Seek)}
                        onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
                        onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}

@@ -1,6 +1,6 @@
 //! The frame loop.
 //!
-//! Every animation frame paints the stage and moves the timeline's cursor. The panels are drawn again at most
+//! Every animation frame paints the stage, and every third moves the timeline's cursor. The panels are drawn again at most
 //! ten times a second, and only if something changed. Frames are requested only while something moves and the
 //! page is visible.
 
@@ -18,8 +18,8 @@ use yew::Callback;
 /// Minimum time between two updates of the panels.
 const PANELS_MILLIS: f64 = 100.0;
 
-/// Minimum time between two updates of the displayed time. Faster updates would be unreadable, and drawing
-/// text costs more than moving shapes.
+/// Minimum time between two updates of the displayed time and the timeline's cursor. Faster updates would be
+/// unreadable, and each makes the browser paint the bar.
 const CLOCK_MILLIS: f64 = 45.0;
 
 pub(super) struct FrameLoop {
@@ -119,7 +119,7 @@ impl App {
         }
     }
 
-    /// Paints the stage and the timeline's cursor, and the displayed time if `updates_clock` is set.
+    /// Paints the stage, and the timeline's cursor and the displayed time if `updates_clock` is set.
     pub(super) fn paint(&mut self, updates_clock: bool) {
         let mut scene = Scene::of(&self.visit.lab, self.preferences.motion);
         if !self.visit.layout.is_printing {
@@ -153,13 +153,10 @@ impl App {
         self.controls
             .comparison
             .paint(&self.visit.lab, self.preferences.motion);
-        self.frames.head.place(
-            self.visit.lab.now(),
-            self.visit.lab.end(),
-            self.shown.timeline.shown,
-        );
         if updates_clock {
-            self.frames.head.show_time(self.visit.lab.now());
+            let lab = &self.visit.lab;
+            (self.frames.head).place(lab.now(), lab.end(), self.shown.timeline.shown);
+            self.frames.head.show_time(lab.now());
         }
     }
 }

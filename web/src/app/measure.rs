@@ -2,9 +2,8 @@
 
 use crate::app::App;
 use crate::browser;
-use crate::features::layout::{Panel, is_landscape_phone, zoom};
+use crate::features::layout::{Panel, zoom};
 use crate::features::paper::state as paper;
-use crate::features::tour::state as tour;
 use crate::stage::layout::{Areas, Frame, Insets};
 use crate::ui::geometry::{Size, decimal};
 use raft_lab::modes::presentation::Section;
@@ -20,24 +19,12 @@ const TABS_HEIGHT: f64 = 34.0;
 /// The height of the strip that says what a real cluster shows, in pixels.
 const LIVE_STRIP_HEIGHT: f64 = 40.0;
 /// The height of the line above a card on a phone, in pixels.
-const CARD_LINE_HEIGHT: f64 = 54.0;
-/// The height of the toolbar in the lab of a phone, in pixels. app/phone-lab.css has the same number.
-const PHONE_TOOLBAR_HEIGHT: f64 = 44.0;
-/// The room above a chapter's nodes if no button is there, in pixels.
-const BARE_TOP_INSET: f64 = 4.0;
+const CARD_LINE_HEIGHT: f64 = 44.0;
+/// The free space above and below the nodes, in pixels.
+const EDGE: f64 = 2.0;
 
 /// The number of nodes, and what else decides how much of the stage is covered.
-pub(super) type Framing = (u32, [bool; 16]);
-
-/// Returns the room of the caption in the lab of a phone, in pixels: four lines, or five if they are short.
-/// app/phone-lab.css has the same numbers.
-fn phone_caption_height(stage_width: f64) -> f64 {
-    if stage_width < 360.0 || is_landscape_phone() {
-        80.0
-    } else {
-        66.0
-    }
-}
+pub(super) type Framing = (u32, [bool; 15]);
 
 impl App {
     /// The stage is measured again when this changes.
@@ -49,13 +36,12 @@ impl App {
             self.visit.lab.presentation().section == Section::Cards,
             self.visit.lab.is_in_lesson(),
             self.visit.lab.is_in_chapter(),
-            tour::has_low_panel(&self.visit.lab),
             self.visit.layout.slides,
             self.is_newcomer(),
             self.is_editing(),
             self.has_task(),
             self.has_open_panel(),
-            self.is_phone_lab(),
+            self.visit.layout.sheet.is_some(),
             self.has_tall_panel(),
             self.visit.layout.shows(Panel::Settings),
             self.visit.lab.history().note().is_empty(),
@@ -85,13 +71,6 @@ impl App {
             && (!self.is_newcomer() || has_begun())
     }
 
-    /// On a low phone, a chapter's logs need the row of the legend's button. The narrowest header has no room for it.
-    pub(super) fn has_legend_in_header(&self) -> bool {
-        self.visit.lab.is_in_chapter()
-            && !self.visit.layout.slides
-            && browser::matches("(350px <= width < 460px) and (height < 760px)")
-    }
-
     fn has_tall_panel(&self) -> bool {
         [Panel::Spacetime, Panel::Legend, Panel::Settings]
             .into_iter()
@@ -109,7 +88,7 @@ impl App {
     /// at `top`. On a phone, a card keeps the line's space in every step, so that the nodes stay in place.
     fn notes_height(&self, top: f64) -> f64 {
         let is_card = self.visit.lab.presentation().section == Section::Cards;
-        let reserved = if is_card && !self.is_framed() {
+        let reserved = if is_card && self.is_framed() && self.visit.layout.compact {
             CARD_LINE_HEIGHT
         } else {
             0.0
@@ -119,45 +98,23 @@ impl App {
             Some(element.get_bounding_client_rect().bottom() - top + 2.0)
         };
         let note = bottom(".stage > .note").filter(|_| !self.visit.lab.history().note().is_empty());
-        // In the frame, a chapter has that line where the lab has its tabs.
-        let line =
-            bottom(".stage > .rule-off").filter(|_| !self.is_framed() || !self.visit.lab.is_in_chapter());
+        // A chapter has that line where the lab has its tabs.
+        let line = bottom(".stage > .rule-off")
+            .filter(|_| self.visit.layout.compact || !self.visit.lab.is_in_chapter());
         let bottoms = [line, note];
         bottoms.into_iter().flatten().fold(reserved, f64::max)
     }
 
-    /// Returns what the controls cover of a stage that has this width.
-    fn insets(&self, width: f64) -> Insets {
-        let (lab, slides) = (&self.visit.lab, self.visit.layout.slides);
-        let (top, bottom) = if self.is_framed() && self.shown.live.is_some() {
-            (zoom() * LIVE_STRIP_HEIGHT, 2.0)
-        } else if self.embed.is_some() || self.is_framed() || self.controls.comparison.is_open() {
-            (2.0, 2.0)
-        } else if self.is_phone_lab() {
-            (PHONE_TOOLBAR_HEIGHT, phone_caption_height(width))
-        } else if is_landscape_phone() && !slides {
-            (52.0, 4.0)
-        } else if slides && !lab.is_in_chapter() {
-            return tour::sentence_insets();
-        } else if self.is_editing() {
-            (12.0, 88.0)
-        } else if lab.is_in_chapter() || self.has_task() {
-            let Insets { top, bottom } = tour::lesson_insets(lab);
-            (
-                if self.has_legend_in_header() {
-                    BARE_TOP_INSET
-                } else {
-                    top
-                },
-                bottom,
-            )
-        } else if self.shown.invariants.has_warning() {
-            // The line about a disabled rule needs extra space.
-            (92.0, 88.0)
-        } else {
-            (54.0, 88.0)
+    /// Returns what the controls and notes cover of a stage whose upper edge is at `top`.
+    fn insets(&self, top: f64) -> Insets {
+        let controls = match self.is_framed() && self.shown.live.is_some() {
+            true => zoom() * LIVE_STRIP_HEIGHT,
+            false => EDGE,
         };
-        Insets { top, bottom }
+        Insets {
+            top: controls.max(self.notes_height(top)),
+            bottom: EDGE,
+        }
     }
 
     /// Divides the board's column, which reaches from `top` to the bar. Returns the height of the board.
@@ -166,7 +123,8 @@ impl App {
             .get_bounding_client_rect()
             .bottom()
             - top;
-        let (zoom, share) = (zoom(), BOARD_HEIGHT_FRACTIONS[usize::from(self.has_tall_panel())]);
+        let zoom = zoom();
+        let share = BOARD_HEIGHT_FRACTIONS[usize::from(self.has_tall_panel())];
         let board = (zoom * Areas::board_height(self.framing.0 as usize, column / zoom, share)).ceil();
         // The buttons of the settings stay in place when the number of nodes changes, as long as the rows fit.
         let above_panel = match self.visit.layout.shows(Panel::Settings) {
@@ -188,11 +146,7 @@ impl App {
             return paper::measure_paper(&mut self.stage);
         }
         let bounds = host.get_bounding_client_rect();
-        let insets = self.insets(bounds.width());
-        let insets = Insets {
-            top: insets.top.max(self.notes_height(bounds.top())),
-            ..insets
-        };
+        let insets = self.insets(bounds.top());
         // Limit the height. If the page's stylesheet is missing, the element is as high as the drawing inside
         // it, and the drawing would grow with each measurement.
         let height = bounds.height().min(browser::max_stage_height());
@@ -210,7 +164,6 @@ impl App {
             has_panel,
             has_large_cells: self.wants_large_cells(),
             has_switch: self.has_writing_switch(),
-            has_caption_below_board: self.is_phone_lab() && is_landscape_phone(),
             grows: self.is_newcomer(),
         };
         self.stage

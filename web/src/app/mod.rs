@@ -371,18 +371,6 @@ impl App {
         self.visit.lab.is_in_opening() && self.is_interactive() && self.visit.section() != Section::Cards
     }
 
-    /// Returns `true` in the lab of a phone. It has a single row of buttons, and its command field opens from the client.
-    fn is_phone_lab(&self) -> bool {
-        self.visit.layout.compact
-            && self.visit.lab.presentation().section == Section::Lab
-            && self.is_interactive()
-            && !self.visit.lab.is_in_lesson()
-            && !self.is_newcomer()
-            && !self.is_live()
-            // The table has no client.
-            && !self.preferences.table
-    }
-
     const fn visibility(&self) -> Visibility {
         Visibility {
             visible: self.frames.visible,

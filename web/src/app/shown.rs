@@ -99,7 +99,8 @@ impl App {
     fn open_panel_for_news(&mut self, shown: &ViewState) {
         let has_news = |shown: &ViewState| [shown.step.is_some(), shown.invariants.broken() > 0];
         let is_new = zip(has_news(shown), has_news(&self.shown)).any(|(is, was)| is && !was);
-        let is_wanted = self.is_framed() && !self.visit.lab.is_in_chapter() && !self.visit.layout.slides;
+        let has_panel = self.is_framed() && !self.visit.layout.compact;
+        let is_wanted = has_panel && !self.visit.lab.is_in_chapter() && !self.visit.layout.slides;
         if is_new && is_wanted && !self.visit.layout.is_panel_open {
             self.visit.layout.show(self.visit.layout.home_tab);
         }
@@ -158,7 +159,11 @@ impl App {
         let mut shown = ViewState {
             caption: self.visit.lab.caption(),
             step: self.visit.lab.shown_step().cloned(),
-            feed: reuse(&old.feed, self.visit.lab.feed()),
+            feed: if self.visit.layout.shows(Panel::Feed) {
+                reuse(&old.feed, self.visit.lab.feed())
+            } else {
+                Rc::clone(&old.feed)
+            },
             inspector: reuse(
                 &old.inspector,
                 Inspector::of(self.visit.lab.history().viewed(), self.visit.lab.selection()),

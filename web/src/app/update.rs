@@ -120,7 +120,7 @@ impl App {
     pub(super) fn client_click(&self) -> ClientClick {
         if self.is_newcomer() {
             ClientClick::Write
-        } else if self.is_phone_lab() {
+        } else if self.visit.layout.compact && self.has_form_in_bar() && !self.is_live() {
             ClientClick::OpenField
         } else {
             ClientClick::Inspect

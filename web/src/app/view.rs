@@ -2,7 +2,6 @@
 
 use crate::app::{App, Msg, links};
 use crate::browser;
-use crate::features::branches::state as branches;
 use crate::features::cards::view::violation_line;
 use crate::features::challenges::controls as challenge;
 use crate::features::client::writing;
@@ -26,8 +25,8 @@ use crate::features::settings::state as settings;
 use crate::features::share::export::clip_view;
 use crate::features::share::moments;
 use crate::features::table::view::ClusterTable;
-use crate::features::tour::state as tour;
 use crate::i18n::{self, language};
+use crate::stage::caption;
 use crate::ui::frame::Bands;
 use crate::ui::icons::Icon;
 use raft_lab::Selection;
@@ -70,7 +69,7 @@ impl App {
         ) {
             header_facts.noteworthy_variant =
                 header_facts.noteworthy_variant.and(Some(Variant::WithExtensions));
-        } else if page.is_framed {
+        } else {
             // It stands beside the tabs.
             header_facts.noteworthy_variant = None;
         }
@@ -91,7 +90,7 @@ impl App {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={header_facts}
                         section={Some(self.visit.section()).filter(|section| !page.newcomer || *section != Section::Lab)}
-                        hides_share={is_before_fault} has_legend={self.has_legend_in_header()} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
+                        hides_share={is_before_fault} has_legend={self.visit.layout.compact && !page.newcomer} address_of={page.address_of.clone()} onsection={page.on(Request::OpenSection)}
                         oncommand={page.on(Request::Command)} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
@@ -104,19 +103,10 @@ impl App {
                     if page.newcomer {
                     } else if self.visit.layout.slides {
                         { self.presented_panel(ctx) }
-                    } else if self.visit.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
+                    } else if self.visit.layout.compact {
+                        { self.task_band(ctx) }{ self.sheet_view(ctx) }
+                    } else { { self.aside(ctx) } }
                 </main>
-                if self.has_button_row() {
-                    <div class="handy">
-                        if let Some(seconds) = self.shown.clip { { clip_view(page, seconds) } }
-                        <div role="status">if let Some(hint) = self.scene_hint() { { scenes::hint(page, hint) } }</div>
-                        if !self.is_phone_lab() {
-                            if tour::has_form(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
-                            { self.phone_button_row(ctx) }
-                        }
-                    </div>
-                }
-                if self.has_transport() { { self.transport(ctx) } }
                 if self.visit.layout.is_printing { { paper::view(&self.visit.lab, self.rules_off(None)) } }
                 { self.full_page_view(ctx).unwrap_or_default() }
                 { self.overlay_view(ctx) }
@@ -127,42 +117,13 @@ impl App {
         }
     }
 
-    /// Returns `true` if the timeline has a row of its own, as on a phone. Chapters have controls of their own.
-    fn has_transport(&self) -> bool {
-        !self.visit.lab.is_in_chapter()
-            && !self.visit.layout.slides
-            && !self.is_editing()
-            && !self.is_framed()
-    }
-
-    /// Returns `true` if the page shows a row of buttons below the stage. Only the phone layout has one. In the lab it has
-    /// only the hint of a scene, or the clip that is being recorded.
-    fn has_button_row(&self) -> bool {
-        self.visit.layout.compact
-            && !self.visit.layout.slides
-            && !self.is_newcomer()
-            && !self.is_editing()
-            && (!self.visit.lab.is_in_chapter() || self.visit.lab.is_in_exercise())
-    }
-
     fn stage_view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page(ctx);
-        let is_phone_lab = self.is_phone_lab();
-        let has_message_buttons = is_phone_lab && self.shown.facts.message;
         html! {
             <section class="stage" id="stage" tabindex="-1" aria-label={i18n::STAGE.now()}
                      data-view={if self.preferences.table { "table" } else { "ring" }}>
-                if present::is_inert(page) || self.is_editing() {
-                } else if !page.is_framed {
-                    { self.toolbar(ctx, has_message_buttons) }
-                } else if let Some(view) = &self.shown.live {
+                if let Some(view) = self.shown.live.as_ref().filter(|_| !present::is_inert(page) && !self.is_editing()) {
                     <div class="stage-tools">{ self.live_banner(ctx, view) }</div>
-                }
-                if is_phone_lab {
-                    <div class="handy over-toolbar">
-                        if has_message_buttons { { self.phone_button_row(ctx) } }
-                        { self.controls.form.popup_view(page, self.shown.last.as_ref()) }
-                    </div>
                 }
                 if let Some(line) = violation_line(&self.visit.lab, &self.shown.invariants) { { line } }
                 else if self.shown.invariants.has_warning() { { self.rules_off(self.onenable(ctx).as_ref()) } }
@@ -178,42 +139,12 @@ impl App {
                 if self.is_interactive() && !self.preferences.table && !self.is_editing() { { self.controls.popovers.view(page, &self.stage) } }
                 if self.preferences.table { { self.table_view(ctx) } }
                 <div class="stage-foot">
-                    if !page.is_framed {
-                        if self.visit.lab.history().compared().is_some() { { branches::difference_view(page) } }
-                        if let Some(lesson) = self.lesson_view(ctx, Bands::default()) {
-                            { lesson }
-                        } else if self.visit.layout.slides { { embed::plain_caption(&self.shown.caption) } } else { { self.lab_caption(ctx) } }
-                    }
-                    if let Some(seconds) = self.shown.clip.filter(|_| !self.has_button_row()) { { clip_view(page, seconds) } }
+                    if self.visit.layout.is_printing { { self.lesson_view(ctx, Bands::default()).unwrap_or_else(|| self.lab_caption(ctx)) } }
+                    if let Some(seconds) = self.shown.clip { { clip_view(page, seconds) } }
                     if self.visit.layout.slides { { self.notice_view(ctx) } }
-                    if self.visit.layout.slides && !page.is_framed { { present::bar(page, &self.frames.head) } }
                 </div>
                 if present::is_inert(page) { { embed::node_list(&self.shown.table) } }
             </section>
-        }
-    }
-
-    /// Renders the buttons above the stage of a phone.
-    fn toolbar(&self, ctx: &Context<Self>, is_covered: bool) -> Html {
-        let page = &self.page(ctx);
-        let is_proof = self.visit.lab.presentation().section == Section::Logs;
-        let button = |command, icon, class: Classes| {
-            html! { <CommandButton {command} icon={Some(icon)} facts={self.shown.facts} {class} onclick={page.on(Request::Command)} /> }
-        };
-        html! {
-            <div class="stage-tools" inert={is_covered}>
-                if let Some(view) = &self.shown.live { { self.live_banner(ctx, view) } }
-                if self.has_scenes() { { scenes::row(page, self.controls.scenes.current(&self.visit.lab)) } }
-                if is_proof { { logs::proof_buttons(page) } }
-                <div class="tools">
-                    if let Some(command) = self.undoing_command().filter(|_| !is_proof) {
-                        // A lesson has a strong button of its own.
-                        { button(command, Icon::Heal, classes!("scene", (!self.shown.facts.in_lesson).then_some("strong"))) }
-                    }
-                    if self.is_phone_lab() && !is_covered { { self.sheet_button(ctx, "tool") } }
-                    if !self.has_legend_in_header() { { button(Command::Legend, Icon::Legend, classes!("tool")) } }
-                </div>
-            </div>
         }
     }
 
@@ -270,8 +201,7 @@ impl App {
     }
 
     pub(super) fn notice_view(&self, ctx: &Context<Self>) -> Html {
-        // On a phone, the hint of a scene is below the stage.
-        let hint = self.scene_hint().filter(|_| !self.visit.layout.compact);
+        let hint = self.scene_hint();
         html! {
             <div class="notices" role="status">
                 if self.shown.notice.is_some() { { self.current_notice_view(ctx) } } else if let Some(hint) = hint { { scenes::hint(&self.page(ctx), hint) } }
@@ -331,7 +261,7 @@ impl App {
                 if controls && embed_lesson::needs_client(&self.visit.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                 if let Some(lesson) = lesson {
                     <div class="embed-lesson">{ lesson }if !has_bar { { embedded.full_page_link() } }</div>
-                } else if controls { { embed::plain_caption(&self.shown.caption) } }
+                } else if controls { { caption::view(&self.shown.caption, Html::default()) } }
                 if has_bar {
                     { embedded.bar(page, &self.shown.timeline, &self.frames.head, &ctx.link().callback(Msg::Timeline)) }
                 }

@@ -124,7 +124,7 @@ pub fn window_height() -> f64 {
         .unwrap_or(720.0)
 }
 
-/// The most that a stage on a phone can need, in pixels. In a lower window, the page scrolls (narrow.css).
+/// The most that a stage on a phone can need, in pixels. In a lower window, the page scrolls (app/phone.css).
 const PHONE_STAGE_HEIGHT: f64 = 900.0;
 
 /// Returns the maximum height of the stage, in pixels: the window's height, but at least `PHONE_STAGE_HEIGHT`.

@@ -20,16 +20,11 @@ pub fn is_compact() -> bool {
 
 /// Returns `true` if the header has room for the links to the sections, as on an upright tablet.
 pub fn has_wide_header() -> bool {
-    !is_compact() || browser::window_width() >= COMPACT_BELOW_WIDTH && !is_landscape_phone()
+    browser::window_width() >= COMPACT_BELOW_WIDTH
+        && (!is_compact() || browser::window_height() >= COMPACT_LANDSCAPE_BELOW_SIZE.1)
 }
 
-/// Returns `true` on a phone in landscape orientation, where the caption is beside the stage.
-/// app/sideways.css has the same query.
-pub fn is_landscape_phone() -> bool {
-    browser::matches("(640px <= width < 960px) and (height < 480px)")
-}
-
-/// Returns `true` if the bar has room for all actions of the lab. app/frame.css has the same numbers.
+/// Returns `true` if the bar has room for all actions of the lab. app/bar.css has the same numbers.
 pub fn has_wide_bar() -> bool {
     !is_compact() && browser::matches("(width >= 960px), (height >= 700px)")
 }

@@ -35,7 +35,7 @@ pub fn update(msg: Msg, lab: &mut Lab, layout: &mut Layout) -> Reply {
         Msg::Close => {
             layout.close_panel();
             lab.change(|parts, _| parts.selected.forget_why());
-            // The buttons of a message stay after the sheet has closed.
+            // The card of a message stays after the sheet has closed.
             if lab.message().is_none() {
                 lab.select(None);
             }

@@ -279,6 +279,7 @@ impl BoardSvg {
                 != (&self.table.columns, self.table.is_roomy, self.table.numbers_all)
             || order(table) != order(&self.table);
         let change = match (has_other_colours, moved) {
+            _ if grid.is_large != self.grid.is_large => Change::Size,
             (true, _) => Change::Colours,
             (false, true) => Change::Positions,
             (false, false) => Change::Cells,

@@ -6,6 +6,7 @@
 mod badge;
 pub mod board;
 mod camera;
+pub mod caption;
 pub(crate) mod client;
 pub(crate) mod copies;
 mod crowd;
@@ -628,6 +629,7 @@ impl Stage {
         let Layers {
             lines, nodes, labels, ..
         } = &self.layers;
+        let has_come_or_gone = scene.second_client.is_some() != self.second_client.is_some();
         if scene.second_client.is_some() {
             (self.second_client).get_or_insert_with(|| ClientSvg::new(lines, nodes, labels, true));
         } else if let Some(shapes) = self.second_client.take() {
@@ -635,7 +637,7 @@ impl Stage {
         }
         let second = scene.second_client.as_ref().and_then(|mark| mark.node);
         let sides = [scene.client_side, second].map(|node| usize::try_from(node?.0).ok()?.checked_sub(1));
-        std::mem::replace(&mut self.client_sides, sides) != sides
+        std::mem::replace(&mut self.client_sides, sides) != sides || has_come_or_gone
     }
 
     /// Moves all nodes to the positions of a new layout.

@@ -8,6 +8,8 @@ use yew::prelude::*;
 
 /// The sizes of a caption's type, from the usual one to the smallest.
 const TYPE_SCALES: [&str; 5] = ["1", "0.88", "0.78", "0.68", "0.6"];
+/// Marks a caption that is too long even in the smallest type. A phone then gives it a part of the stage.
+const OVERFLOWS: &str = "data-overflows";
 
 #[derive(Clone, Default)]
 pub struct Bands {
@@ -16,6 +18,7 @@ pub struct Bands {
     /// Where you are: the opening's stages, a lesson's stops, or the timeline.
     pub place: Html,
     /// What you can do. The last one has the place of the strong button.
+    /// Those in an element with the class `frame-offers` get a row of their own on a phone.
     pub actions: Html,
     pub caption: Html,
 }
@@ -63,12 +66,14 @@ impl CaptionFitter {
             return;
         };
         let style = band.unchecked_ref::<HtmlElement>().style();
-        for scale in TYPE_SCALES {
+        let fits = |scale| {
             let _ = style.set_property("--type-scale", scale);
             let [needed, room] = [&caption, &band].map(|one| one.get_bounding_client_rect().height());
-            if needed <= room {
-                break;
-            }
+            needed <= room
+        };
+        let _ = band.remove_attribute(OVERFLOWS);
+        if !TYPE_SCALES.into_iter().any(fits) {
+            let _ = band.set_attribute(OVERFLOWS, "");
         }
     }
 }

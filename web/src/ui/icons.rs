@@ -13,7 +13,6 @@ pub enum Icon {
     Plus,
     /// A wall that splits the network.
     Wall,
-    Heal,
     /// Check mark for an invariant that holds, or for a solved challenge.
     Tick,
     /// Cross for a violated invariant.
@@ -52,7 +51,6 @@ impl Icon {
             Self::Retry => "M13.2 8a5.2 5.2 0 1 1 -1.6 -3.7M12.4 1.2v3.6h-3.6",
             Self::Legend => "M1.5 5a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0M11 7l3.5 3.5L11 14L7.5 10.5z",
             Self::Search => "M2.5 7a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0M10.3 10.3l4 4",
-            Self::Heal => "M2 8h12M2 8l2.5 -2.5M2 8l2.5 2.5M14 8l-2.5 -2.5M14 8l-2.5 2.5",
         }
     }
 

@@ -1,7 +1,7 @@
-//! Hints on the stage: what a click on a link does, and each gesture until it has been used.
+//! The hint on the stage that says what a click on a link does.
 
 use crate::browser::listen::Listener;
-use crate::browser::{element, storage, window};
+use crate::browser::{element, window};
 use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::stage::pointer::{Target, hit_test};
@@ -10,16 +10,11 @@ use crate::ui::geometry::Point;
 use crate::ui::keys::target;
 use crate::ui::translation::translatable;
 use crate::ui::widgets::select_all;
-use raft_lab::Selection;
 use raft_narration::format::with_capital;
 use raft_sim::{NodeId, node_name};
 use web_sys::{Element, Event, HtmlElement, PointerEvent};
 use yew::prelude::*;
 
-/// Storage key of the gestures that were used: `node`, `link`, or `yes` for both.
-const CLICKED_KEY: &str = "raftarium.clicked";
-/// Storage key that is set once the hint about dragging has been followed.
-const DRAGGED_KEY: &str = "raftarium.dragged";
 /// Horizontal and vertical distance between the pointer and the hint, in pixels.
 const POINTER_OFFSET: Point = Point::new(14.0, 16.0);
 
@@ -29,10 +24,6 @@ pub struct HintsProps {
     pub cut: Vec<(NodeId, NodeId)>,
     /// True if the user can currently cut links.
     pub can_cut: bool,
-    /// True if a hint should explain what can be clicked. It stays until both gestures have been used.
-    pub first: bool,
-    /// True if a line across the stage splits the network.
-    pub has_wall: bool,
     /// The centres of the nodes, in pixels; empty while they move.
     pub nodes: Vec<Point>,
 }
@@ -51,12 +42,12 @@ pub fn Hints(props: &HintsProps) -> Html {
     let hint = use_node_ref();
     let at = use_state_eq(|| None::<(Target, Point)>);
     let message = use_state_eq(|| None::<String>);
-    let clicked = use_state_eq(|| storage::read(CLICKED_KEY).as_deref() == Some("yes"));
     {
-        let (at, message, clicked) = (at.clone(), message.setter(), clicked.clone());
+        let at = at.setter();
+        let message = message.setter();
         use_effect_with((), move |()| {
             let host = element("#stage");
-            let listeners = host.map(|host| listen(&host, &at.setter(), message, &clicked.setter()));
+            let listeners = host.map(|host| listen(&host, &at, message));
             move || drop(listeners)
         });
     }
@@ -66,16 +57,6 @@ pub fn Hints(props: &HintsProps) -> Html {
         use_effect_with(props.nodes.clone(), move |_| {
             element("#stage [data-aimed]").inspect(|link| set_flag(link, "data-aimed", false));
             at.set(None);
-        });
-    }
-    let dragged = use_state_eq(|| storage::read(DRAGGED_KEY).is_some());
-    {
-        let dragged = dragged.clone();
-        use_effect_with(props.has_wall && *clicked, move |has_dragged| {
-            if *has_dragged {
-                storage::write(DRAGGED_KEY, Some("yes"));
-                dragged.set(true);
-            }
         });
     }
     let text = at
@@ -91,14 +72,7 @@ pub fn Hints(props: &HintsProps) -> Html {
         });
     }
     translatable(html! {
-        <>
-            if let Some(text) = text { <p ref={hint} class="hint" translate="no" aria-hidden="true" data-hint="">{ for message.iter().map(|message| with_capital(message) + ". ") }{ text }</p> }
-            if props.first && props.can_cut && !*clicked {
-                <p class="first-click" data-first-click="">{ texts::FIRST_TAP.now() }</p>
-            } else if props.first && props.can_cut && !*dragged {
-                <p class="first-click" data-first-drag="">{ texts::FIRST_DRAG.now() }</p>
-            }
-        </>
+        if let Some(text) = text { <p ref={hint} class="hint" translate="no" aria-hidden="true" data-hint="">{ for message.iter().map(|message| with_capital(message) + ". ") }{ text }</p> }
     })
 }
 
@@ -117,8 +91,7 @@ fn listen(
     stage: &Element,
     at: &UseStateSetter<Option<(Target, Point)>>,
     message: UseStateSetter<Option<String>>,
-    clicked: &UseStateSetter<bool>,
-) -> (Listener<PointerEvent>, [Listener<Event>; 5]) {
+) -> (Listener<PointerEvent>, [Listener<Event>; 4]) {
     // Marks the link that a click would cut, and shows its hint at a point in the window.
     let show = {
         let (at, stage) = (at.clone(), stage.clone());
@@ -175,24 +148,7 @@ fn listen(
             show(None, Point::default());
         }
     });
-    let click_listener = {
-        let (clicked, first) = (
-            clicked.clone(),
-            std::cell::RefCell::new(storage::read(CLICKED_KEY)),
-        );
-        Listener::new(stage, "click", move |event: Event| {
-            let gesture = match target(&event).as_ref().map(Target::of) {
-                Some(Target::Selection(Selection::Node(_))) => "node",
-                Some(Target::Link(..)) => "link",
-                _ => return,
-            };
-            let has_both = first.borrow_mut().get_or_insert_with(|| gesture.to_owned()) != gesture;
-            let has_both = has_both || storage::read(CLICKED_KEY).as_deref() == Some("yes");
-            storage::write(CLICKED_KEY, Some(if has_both { "yes" } else { gesture }));
-            clicked.set(has_both);
-        })
-    };
-    (moved, [focused, left, unfocused, pressed, click_listener])
+    (moved, [focused, left, unfocused, pressed])
 }
 
 /// Places the hint next to a point, on the side where it fits on the stage.

@@ -25,15 +25,6 @@ pub fn cut_link_to(node: Letter) -> String {
 
 // ---- hints on links ---------------------------------------------------------------------------------------
 
-pub const FIRST_TAP: Text = Text::new(
-    "Tap a node to stop it, or a link to cut it.",
-    "Antippen stoppt Knoten und trennt Verbindungen.",
-);
-pub const FIRST_DRAG: Text = Text::new(
-    "Drag a line across the network to split it.",
-    "Zieh eine Linie quer durchs Netz, um es zu trennen.",
-);
-
 pub fn click_link(a: Letter, b: Letter, is_cut: bool) -> String {
     if is_cut {
         say!(

@@ -38,8 +38,7 @@ impl Popovers {
         html! {
             <>
                 if can_act { { self.actions_view(page, stage) } }
-                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {can_cut} {nodes} has_wall={page.lab.history().wall().is_some()}
-                       first={!page.is_framed && !page.lab.is_in_lesson() && !page.lab.modes().real.controls_real_cluster()} />
+                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {can_cut} {nodes} />
             </>
         }
     }
@@ -53,7 +52,6 @@ impl Popovers {
             .filter_map(|node| layout.position(node));
         let discs = positions.map(|position| to_pixels(stage, Rect::around(position.centre, layout.rim)));
         let menu = self.menu.and_then(|node| Some((node, layout.position(node)?)));
-        let message = page.lab.message().filter(|_| !page.layout.compact);
         let redraw = self.send.reform(|()| Msg::Redraw);
         html! {
             <>
@@ -61,7 +59,7 @@ impl Popovers {
                             onopen={self.send.reform(Msg::OpenMenu)} onstale={redraw.clone()} />
                 if let Some((node, position)) = menu {
                     { menu::view(page, node, around(stage, position), stage.moves(), &self.send) }
-                } else if let Some(name) = message {
+                } else if let Some(name) = page.lab.message() {
                     { self.message_card(page, stage, name) }
                 }
                 if menu.is_some() && stage.moves() { <AfterRender onrendered={redraw} /> }

@@ -25,7 +25,7 @@ pub fn prefers_links(lab: &Lab) -> bool {
     })
 }
 
-/// Returns `None` if no challenge is open. Where the page has no side panel, the task follows the controls.
+/// Returns `None` if no challenge is open. In another page, the task follows the controls.
 pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>, of_lab: Bands) -> Option<Html> {
     let game = page.lab.modes().challenge()?;
     let (referee, number) = (game.referee(), game.number());
@@ -114,7 +114,7 @@ pub fn view(page: &Page, at: &LessonPosition, onpress: &Callback<Press>, of_lab:
 
 /// Takes the focus from a button that a pointer has pressed, so that Space runs time instead of repeating a move.
 pub fn release_focus(event: &MouseEvent) {
-    let pressed = target(event).and_then(|target| target.closest(":is(.main, .handy) button").ok().flatten());
+    let pressed = target(event).and_then(|target| target.closest(".main button").ok().flatten());
     if let Some(pressed) = pressed.filter(|_| event.detail() > 0) {
         let _ = pressed.unchecked_ref::<HtmlElement>().blur();
     }

@@ -3,14 +3,16 @@
 use crate::browser;
 use crate::features::client::content::Submission;
 use crate::features::client::notation::expand_command;
-use crate::features::client::submit::{SubmitForm, close_popup};
+use crate::features::client::submit::SubmitForm;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use raft_lab::Lab;
 use raft_lab::actions::client;
 use raft_lab::command::Command;
 use raft_lab::modes::opening::next_write;
+use raft_narration::story::entry::command_text;
 use raft_narration::topology::recipient::Recipient;
+use raft_sim::kv::ClientRequest;
 use raft_sim::{NodeId, letter};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};
@@ -59,7 +61,7 @@ impl CommandForm {
         };
         let expanded = match (typed.trim().is_empty(), self.sends_example) {
             (false, _) => expand_command(&typed),
-            (true, true) => Ok(suggestion(lab)),
+            (true, true) => expand_command(&suggestion(lab)),
             (true, false) => {
                 self.focus();
                 return Reply::render_if(had_error);
@@ -79,11 +81,10 @@ impl CommandForm {
             self.field
                 .cast::<HtmlInputElement>()
                 .inspect(|field| field.set_value(""));
-            close_popup();
         }
-        // On a phone, the keyboard and the choice of a node would cover the caption.
+        // On a phone, the keyboard would cover the caption.
         if is_accepted && browser::matches("(pointer: coarse)") {
-            self.field.cast::<HtmlElement>().map(|field| field.blur());
+            browser::element(".submit :focus").map(|control| control.unchecked_into::<HtmlElement>().blur());
         }
         Request::RunChanged.into()
     }
@@ -111,30 +112,24 @@ impl CommandForm {
     }
 
     pub fn view(&self, page: &Page, last: Option<&Submission>) -> Html {
-        self.form(page, last, false)
-    }
-
-    /// Renders a form that is in sight only while it has the focus.
-    pub fn popup_view(&self, page: &Page, last: Option<&Submission>) -> Html {
-        self.form(page, last, true)
-    }
-
-    fn form(&self, page: &Page, last: Option<&Submission>, is_popup: bool) -> Html {
         // Show no form if client commands are not allowed, as in some challenges.
         if Command::Write.refusal(&page.facts).is_some() {
             return html! {};
         }
         html! {
-            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} suggestion={suggestion(page.lab)} oninput={self.send.reform(|()| Msg::Typed)} {is_popup}
+            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} suggestion={suggestion(page.lab)} oninput={self.send.reform(|()| Msg::Typed)}
                         error={self.error.clone()} onclear={self.send.reform(|()| Msg::ClearError)} field={self.field.clone()}
                         onsubmit={self.send.reform(|(command, node)| Msg::Submit(command, node))} />
         }
     }
 }
 
-/// Returns a write that the run has not had yet, so that the state changes.
+/// Returns a write that the run has not had yet, so that the state changes. It looks as it will in the logs.
 fn suggestion(lab: &Lab) -> String {
-    next_write(lab.run()).request().unwrap_or_default().to_owned()
+    match next_write(lab.run()).request().map(ClientRequest::parse) {
+        Some(Ok(ClientRequest::Command(command))) => command_text(&command),
+        _ => String::new(),
+    }
 }
 
 /// Moves the focus to the command field and selects the receiver: this node, or the leader if `node` is

@@ -1,12 +1,9 @@
 //! Form for sending a command to the cluster, with the progress of the latest command.
 
-use crate::browser;
 use crate::features::client::content::Submission;
 use crate::features::client::texts;
 use crate::i18n;
-use crate::ui::icons::Icon;
 use crate::ui::translation::translatable;
-use crate::ui::widgets::focus;
 use raft_narration::topology::recipient::Recipient;
 use raft_sim::{NodeId, node_name};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -23,8 +20,6 @@ pub struct SubmitFormProps {
     pub error: Option<String>,
     pub onclear: Callback<()>,
     pub oninput: Callback<()>,
-    /// True if the form is in sight only while it has the focus.
-    pub is_popup: bool,
     /// Reference to the command field, so that a keyboard shortcut can focus it.
     pub field: NodeRef,
     /// Called with the command and its receiver: a certain node, the leader or a follower.
@@ -53,7 +48,8 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
         })
     };
     let fill_if_empty = {
-        let (field, suggestion) = (props.field.clone(), props.suggestion.clone());
+        let field = props.field.clone();
+        let suggestion = props.suggestion.clone();
         move |event: MouseEvent| {
             let empty = field
                 .cast::<HtmlInputElement>()
@@ -68,15 +64,13 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                 .inspect(|field| field.set_value(&suggestion));
         }
     };
-    // Safari gives a button no focus, so a popup would close between the press and the click.
-    let keep_focus = (props.is_popup).then(|| Callback::from(|event: MouseEvent| event.prevent_default()));
     translatable(html! {
-        <form class="submit" data-form="submit" data-popup={props.is_popup.then_some("")} aria-label={i18n::CLIENT_TITLE.now()} {onsubmit}>
+        <form class="submit" data-form="submit" aria-label={i18n::CLIENT_TITLE.now()} {onsubmit}>
             <input ref={props.field.clone()} class="field command-field" translate="no" type="text" data-field="command"
                    aria-label={i18n::COMMAND_FIELD.now()} placeholder={props.suggestion.clone()} autocomplete="off"
                    autocapitalize="off" autocorrect="off" spellcheck="false" enterkeyhint="send"
                    aria-invalid={props.error.as_ref().map(|_| "true")} oninput={props.oninput.reform(|_| ())} onblur={props.onclear.reform(|_| ())} />
-            <button class="button strong" data-command="submit" onclick={fill_if_empty} onmousedown={keep_focus.clone()}>{ texts::SEND.now() }</button>
+            <button class="button strong" data-command="submit" onclick={fill_if_empty}>{ texts::SEND.now() }</button>
             <div class="submit-choices" translate="no">
                 <select ref={node} class="field" data-field="node" aria-label={i18n::NODE_FIELD.now()}>
                     <option value="leader" selected=true>{ texts::TO_LEADER.now() }</option>
@@ -87,10 +81,6 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                     }) }
                 </select>
             </div>
-            if props.is_popup {
-                <button type="button" class="button bare" data-command="close-field" aria-label={i18n::CLOSE.now()}
-                        onmousedown={keep_focus} onclick={|_| close_popup()}>{ Icon::Close.html() }</button>
-            }
             if let Some(error) = &props.error {
                 <p class="notice mistake" translate="no" role="alert" data-command-error="" onclick={props.onclear.reform(|_| ())}>{ error }</p>
             }
@@ -102,11 +92,4 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
             }
         </form>
     })
-}
-
-/// Closes a form that is in sight only while it has the focus. The focus returns to the client, which has opened it.
-pub(super) fn close_popup() {
-    if browser::element("[data-popup]:focus-within").is_some() {
-        browser::element("[data-client]").inspect(focus);
-    }
 }

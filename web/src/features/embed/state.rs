@@ -17,7 +17,6 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::play_button;
 use crate::features::timeline::view::Playhead;
 use crate::features::timeline::view::Timeline;
-use crate::stage::nouns;
 use crate::ui::icons::Icon;
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
@@ -28,7 +27,6 @@ use raft_lab::visit::Visit;
 use raft_lab::visit::embedding::Embed;
 use raft_narration::conditions::texts::variant as variant_name;
 use raft_narration::conditions::variant::Variant;
-use raft_narration::story::caption::Caption;
 use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -252,14 +250,4 @@ pub fn node_list(table: &[Row]) -> Html {
         html! { <li>{ texts::node(&row.name, role, term, state) }</li> }
     });
     html! { <ul class="unseen">{ for items }</ul> }
-}
-
-/// The caption without its buttons.
-pub fn plain_caption(caption: &Caption) -> Html {
-    html! {
-        <div class="caption" data-caption="">
-            <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
-            <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }</p>
-        </div>
-    }
 }

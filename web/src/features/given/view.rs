@@ -74,7 +74,7 @@ pub fn editor(lab: &Lab, send: &Callback<Msg>) -> Option<Html> {
 pub fn proof_buttons(page: &Page) -> Html {
     let back = command_button(page, Command::BackToTable, "scene strong");
     let lab = command_button(page, Command::OpenInLab, "scene");
-    html! { if page.is_framed { { lab }{ back } } else { <div class="scenes">{ back }{ lab }</div> } }
+    html! { <>{ lab }{ back }</> }
 }
 
 fn text_input(event: &InputEvent) -> Msg {

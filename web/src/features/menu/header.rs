@@ -43,7 +43,7 @@ pub struct HeaderProps {
     pub section: Option<Section>,
     /// The opening has nothing to share before its first fault.
     pub hides_share: bool,
-    /// `true` if the stage has no room for the legend's button.
+    /// `true` on a phone, which has no tabs for the legend's button to stand beside.
     pub has_legend: bool,
     pub address_of: AddressOf,
     pub onsection: Callback<Section>,
@@ -70,7 +70,7 @@ pub fn Header(props: &HeaderProps) -> Html {
             }
             <div class="top-right">
                 if props.has_legend {
-                    <CommandButton command={Command::Legend} icon={Some(Icon::Legend)} class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
+                    <CommandButton command={Command::Legend} icon={Some(Icon::Legend)} icon_only=true class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
                 }
                 <CommandButton command={Command::Palette} icon={Some(Icon::Search)} icon_only={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH.now()))}
                                class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />

@@ -7,7 +7,7 @@ use crate::features::remedy::remedy;
 use crate::features::request::Request;
 use crate::features::timeline::transport::play_button;
 use crate::i18n::Text;
-use crate::stage::nouns;
+use crate::stage::caption;
 use crate::ui::frame::Bands;
 use crate::ui::widgets::{filtered, focus};
 use raft_lab::command::Command;
@@ -64,12 +64,7 @@ pub fn footer(page: &Page, caption: &Caption, progress: &Progress) -> Html {
                     onclick={page.on(|_: MouseEvent| Request::Command(Command::StepBack))}>{ texts::BACK.now() }</button>
             { strong_button(page, progress) }
         </> },
-        caption: html! {
-            <div class="caption" data-caption="">
-                <p class="caption-says">{ nouns::sentence(&caption.marked[0]) }</p>
-                <p class="caption-why">{ nouns::sentence(&caption.marked[1]) }{ remedy(page, caption.remedy.as_ref()) }</p>
-            </div>
-        },
+        caption: caption::view(caption, remedy(page, caption.remedy.as_ref())),
     };
     html! {
         <div class="frame-foot opening-foot" data-at-start={progress.is_at_start.then_some("")} data-ending={progress.has_ended.then_some("")}

@@ -101,7 +101,7 @@ fn Panel(
     let content = if *is_framed {
         let bands = Bands {
             place: html! { <div class="lesson-place">{ bars(Plan::QUESTIONS, round.number + 1) }{ last }</div> },
-            actions: html! { <>{ other }{ options }{ main }</> },
+            actions: html! { <>{ other }<div class="frame-offers">{ options }</div>{ main }</> },
             caption: html! { <div class="caption">{ question }{ feedback }</div> },
             ..Bands::default()
         };

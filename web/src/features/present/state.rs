@@ -8,7 +8,6 @@ use crate::features::layout::Layout;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::features::timeline::texts as timeline_texts;
-use crate::features::timeline::view::Playhead;
 use crate::i18n::{self, Text};
 use raft_lab::Lab;
 use raft_lab::command::Command;
@@ -52,19 +51,6 @@ pub fn stop_buttons(page: &Page) -> Html {
         }
     };
     html! { <>{ button(Direction::Back, i18n::BACK, "quiet-button frame-back") }{ button(Direction::Forth, i18n::CONTINUE, "strong") }</> }
-}
-
-/// The clock and the buttons on a phone. Empty in a chapter of the tour, which has its own buttons.
-pub fn bar(page: &Page, head: &Playhead) -> Html {
-    html! {
-        if !page.lab.is_in_chapter() {
-            <div class="slides-bar">
-                if !page.lab.is_in_lesson() { { stop_buttons(page) } }
-                { leave_button(page) }
-                { head.clock_view() }
-            </div>
-        }
-    }
 }
 
 pub fn leave_button(page: &Page) -> Html {

@@ -36,6 +36,13 @@ fn in_bar(facts: &Facts) -> [Command; 2] {
     ]
 }
 
+/// Returns a command that undoes a present fault.
+pub fn undoing_command(facts: &Facts) -> Option<Command> {
+    in_bar(facts)
+        .into_iter()
+        .find(|command| !IN_ROW.contains(command))
+}
+
 /// Renders the row. `shown` is the current scene, and `true` if there is an earlier run to return to.
 pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
     // An unavailable button keeps the focus, and a press on it shows the reason.
@@ -52,13 +59,6 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
             </button>
         }
     };
-    let commands = if page.is_framed {
-        in_bar(&page.facts)
-    } else {
-        IN_ROW
-    };
-    // The bar has a strong button of its own.
-    let class = classes!("scene", (!page.is_framed).then_some("strong"));
     let back = if page.facts.has_given_logs {
         Some((Command::BackToTable, Command::BackToTable.label()))
     } else {
@@ -70,13 +70,13 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
         <div class="scenes" role="group" aria-label={texts::SCENES.now()} data-scenes="">
             if let Some((command, label)) = back {
                 <CommandButton {command} label={label.now()} facts={page.facts}
-                               class={class.clone()} onclick={page.on(Request::Command)} />
+                               class="scene" onclick={page.on(Request::Command)} />
             }
             if page.facts.failing {
                 <CommandButton command={Command::KeepFailing} label={texts::STOP_FAILING.now()} facts={page.facts}
-                               class={class.clone()} onclick={page.on(Request::Command)} />
+                               class="scene" onclick={page.on(Request::Command)} />
             } else {
-                <span class="scenes-first">{ for commands.map(button) }</span>
+                <span class="scenes-first">{ for in_bar(&page.facts).map(button) }</span>
             }
             <button type="button" class="button scene" data-command="scenes" aria-haspopup="dialog" aria-current={shown.is_some().then_some("true")}
                     onclick={page.on(|_: MouseEvent| Request::Open(Overlay::Scenes))}>{ texts::MORE.now() }</button>
@@ -97,9 +97,7 @@ pub fn dialog(page: &Page) -> Html {
     // In a narrow window, the row may have no room for its buttons.
     let in_bar = in_bar(&page.facts);
     let is_in_sight = |command: &Command| has_wide_bar() && !page.facts.failing && in_bar.contains(command);
-    let undoing = in_bar
-        .into_iter()
-        .filter(|command| page.is_framed && !IN_ROW.contains(command));
+    let undoing = in_bar.into_iter().filter(|command| !IN_ROW.contains(command));
     let hidden = IN_ROW
         .into_iter()
         .chain(undoing)

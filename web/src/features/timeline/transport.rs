@@ -19,8 +19,6 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct TransportProps {
-    /// `true` in the bar of the frame, which has the pause button already.
-    pub is_in_bar: bool,
     pub view: Rc<TimelineView>,
     pub head: Playhead,
     pub speed: Speed,
@@ -61,32 +59,20 @@ pub fn Transport(props: &TransportProps) -> Html {
             <CommandButton {command} icon={Some(icon)} icon_only=true facts={props.facts} class="round step" onclick={props.oncommand.clone()} />
         }
     };
-    let (back, forth) = (
-        step(Command::StepBack, Icon::StepBack),
-        step(Command::Step, Icon::Step),
-    );
-    let time = html! { <>
-        <div class="timeline-place" translate="no">
-            <Timeline view={props.view.clone()} head={props.head.clone()} onseek={props.onseek.clone()}
-                    onnudge={props.onnudge.clone()} onevent={props.onevent.clone()}
-                    onaction={props.onaction.clone()} onzoom={props.onzoom.clone()} />
-            { props.lanes.clone() }
-        </div>
-        <div class="transport-time" translate="no">
-            { props.head.clock_view() }
-            <SpeedChoice speed={props.speed} onspeed={props.onspeed.clone()} />
-        </div>
-    </> };
-    let is_live = (props.facts.playing && props.facts.at_end).to_string();
     html! {
-        if props.is_in_bar {
-            <div class="playback" data-live={is_live}>{ time }<div class="transport-buttons">{ back }{ forth }</div></div>
-        } else {
-            <footer class="transport" data-live={is_live}>
-                <div class="transport-buttons">{ back }{ play_button(props.facts, &props.oncommand) }{ forth }</div>
-                { time }
-            </footer>
-        }
+        <div class="playback" data-live={(props.facts.playing && props.facts.at_end).to_string()}>
+            <div class="timeline-place" translate="no">
+                <Timeline view={props.view.clone()} head={props.head.clone()} onseek={props.onseek.clone()}
+                        onnudge={props.onnudge.clone()} onevent={props.onevent.clone()}
+                        onaction={props.onaction.clone()} onzoom={props.onzoom.clone()} />
+                { props.lanes.clone() }
+            </div>
+            <div class="transport-time" translate="no">
+                { props.head.clock_view() }
+                <SpeedChoice speed={props.speed} onspeed={props.onspeed.clone()} />
+            </div>
+            <div class="transport-buttons">{ step(Command::StepBack, Icon::StepBack) }{ step(Command::Step, Icon::Step) }</div>
+        </div>
     }
 }
 

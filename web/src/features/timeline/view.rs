@@ -1,5 +1,5 @@
-//! The timeline component. yew renders it when the run changes; the playhead and the clock are updated in
-//! every frame without yew.
+//! The timeline component. yew renders it when the run changes; the playhead and the clock are updated
+//! without yew.
 
 use crate::browser::listen::SizeObserver;
 use crate::browser::window;

@@ -27,10 +27,8 @@ fn split_after_first_sentence(mut pieces: Pieces<'_>) -> [Pieces<'_>; 2] {
             continue;
         };
         let ends_sentence = |space: &usize| {
-            let (before, after) = (
-                text[..*space].trim_end_matches(['”', '“', '"', ')']),
-                &text[space + 1..],
-            );
+            let before = text[..*space].trim_end_matches(['”', '“', '"', ')']);
+            let after = &text[space + 1..];
             let is_abbreviation = before.ends_with(" z.") || before.ends_with(" z. B.");
             before.ends_with(['.', '?', '!'])
                 && !is_abbreviation

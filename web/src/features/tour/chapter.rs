@@ -49,14 +49,14 @@ pub(crate) fn step_button(decision: Decision, onclick: Callback<MouseEvent>) -> 
 }
 
 /// The button that pauses a step while it moves, and replays it afterwards.
-fn motion_button(is_playing: Option<bool>, class: &'static str, onpress: &Callback<Press>) -> Html {
+fn motion_button(is_playing: Option<bool>, onpress: &Callback<Press>) -> Html {
     let (name, label, icon, press) = match is_playing {
         Some(true) => ("course-pause", words::PAUSE, Icon::Pause, Press::Pause),
         Some(false) => ("course-pause", words::PLAY, Icon::Play, Press::Pause),
         None => ("course-replay", words::REPLAY, Icon::Retry, Press::TryAgain),
     };
     html! {
-        <button type="button" class={classes!("button", class)} data-command={name} aria-label={label.now()}
+        <button type="button" class="button round play" data-command={name} aria-label={label.now()}
                 title={label.now()} onclick={onpress.reform(move |_: MouseEvent| press)}>{ icon.html() }</button>
     }
 }
@@ -115,7 +115,7 @@ pub(crate) fn chapter_view(
         onpress,
     };
     html! {
-        <div class={lesson_classes(buttons.is_framed)} {onpointerdown} {onpointerup} {onpointercancel} data-low={is_low(guide, number).then_some("true")}
+        <div class={lesson_classes(buttons.is_framed)} {onpointerdown} {onpointerup} {onpointercancel}
              data-tour={guide.chapter().name.clone()} data-stop={guide.stop().name.clone()}
              data-progress={match at.progress { Progress::Waits => "waits", Progress::Tries => "tries", Progress::Done => "done" }}>
             { if buttons.is_framed { chapter.bands(buttons).html() } else { chapter.stacked(buttons) } }
@@ -143,13 +143,15 @@ impl ChapterView<'_> {
         let [first, rest] = first_sentence_and_rest(stop.says(at.progress == Progress::Done), onpress);
         let is_trying = at.progress != Progress::Done && !at.showing;
         Bands {
-            pause: self.motion(buttons.is_playing, "round play"),
+            pause: self.motion(buttons.is_playing),
             place: html! { <div class="lesson-place">{ progress_view(guide, number, at, onpress) }</div> },
             actions: html! { <>
-                { self.extras() }
-                if is_trying { { buttons.tools } }
                 { buttons.leave }
-                { for stop.predict.as_ref().map(|predict| answers_view(predict, at, onpress)) }
+                <div class="frame-offers">
+                    { self.extras() }
+                    if is_trying { { buttons.tools } }
+                    { for stop.predict.as_ref().map(|predict| answers_view(predict, at, onpress)) }
+                </div>
                 { button("course-back", words::BACK, "quiet-button frame-back", Press::Back, onpress) }
                 { main_button(guide, number, buttons.has_next_card, at, onpress) }
             </> },
@@ -169,7 +171,7 @@ impl ChapterView<'_> {
         }
     }
 
-    /// The area for the texts has a fixed height, so that the button to continue is always in the same place.
+    /// Renders the chapter for another page, or for paper.
     fn stacked(&self, buttons: Buttons) -> Html {
         let Self {
             guide,
@@ -186,19 +188,14 @@ impl ChapterView<'_> {
                 if let Some(predict) = &stop.predict {
                     <div class="course-ask">{ question_view(predict, at, onpress) }{ answers_view(predict, at, onpress) }</div>
                 }
-                { self.extras() }
                 { for buttons.lesson }
                 { self.loops() }
             </div>
             <div class="course-buttons">
-                <span class="course-returns">
-                    { self.motion(buttons.is_playing, "quiet-button course-replay") }
-                    { button("course-back", words::BACK, "quiet-button", Press::Back, onpress) }
-                </span>
+                { button("course-back", words::BACK, "quiet-button", Press::Back, onpress) }
                 { main_button(guide, number, buttons.has_next_card, at, onpress) }
-                { buttons.leave }
+                { bars(guide.chapter().stops.len(), at.stop + 1) }
             </div>
-            <div class="course-length">{ progress_view(guide, number, at, onpress) }</div>
         </> }
     }
 
@@ -214,9 +211,9 @@ impl ChapterView<'_> {
         }
     }
 
-    fn motion(&self, is_playing: Option<bool>, class: &'static str) -> Html {
+    fn motion(&self, is_playing: Option<bool>) -> Html {
         let stop = self.guide.stop();
-        html! { if stop.wait.is_some() || stop.exercise.is_some() { { motion_button(is_playing, class, self.onpress) } } }
+        html! { if stop.wait.is_some() || stop.exercise.is_some() { { motion_button(is_playing, self.onpress) } } }
     }
 
     /// The ways on from the last stop of some chapters.
@@ -246,14 +243,6 @@ impl ChapterView<'_> {
         });
         lines.collect()
     }
-}
-
-/// Returns `true` for a chapter of the tour with five nodes and no exercise. A phone gives the room of one to its ring.
-pub(crate) fn is_low(guide: &Guide, number: Option<usize>) -> bool {
-    let chapter = guide.chapter();
-    number.is_some()
-        && chapter.settings.nodes == 5
-        && chapter.stops.iter().all(|stop| stop.exercise.is_none())
 }
 
 pub(super) fn title(guide: &Guide, number: Option<usize>) -> String {

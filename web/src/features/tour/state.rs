@@ -1,15 +1,13 @@
 //! The tour and the challenges on the page: their buttons and keys.
 
-use crate::browser::window_height;
 use crate::features::command_button::{command_button, command_button_on};
 use crate::features::layout::{FullPage, Overlay, StripOf};
 use crate::features::page::Page;
 use crate::features::remedy::remedy;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::chapter::switch;
-use crate::features::tour::chapter::{Buttons, chapter_view, is_low, lesson_view, step_button, tools};
+use crate::features::tour::chapter::{Buttons, chapter_view, lesson_view, step_button, tools};
 use crate::features::tour::view::Press;
-use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
 use raft_lab::Lab;
 use raft_lab::LessonPosition;
@@ -56,8 +54,7 @@ impl Tour {
             .map(|decision| step_button(decision, page.on(|_| Request::OpenStep)));
         let (leave, step) = match step {
             _ if page.layout.slides => (leave_slides(page), Html::default()),
-            Some(step) if page.is_framed => (Html::default(), step),
-            Some(step) => (step, Html::default()),
+            Some(step) => (Html::default(), step),
             None => (
                 command_button(page, Command::OpenInLab, "quiet-button"),
                 Html::default(),
@@ -190,27 +187,4 @@ pub fn key_of_page(pressed: &str, lab: &Lab) -> Option<Press> {
 /// Returns false in a lesson that does not need the client's command field.
 pub fn has_form(lab: &Lab) -> bool {
     !lab.presentation().hides_command_field
-}
-
-/// Returns `true` if the sentence of the open chapter needs less room on a low phone.
-pub fn has_low_panel(lab: &Lab) -> bool {
-    (lab.modes().chapter()).is_some_and(|open| is_low(open.guide(), open.number()))
-}
-
-/// Returns how much of a phone's stage a chapter or a challenge hides at the top and at the bottom, in pixels.
-pub fn lesson_insets(lab: &Lab) -> Insets {
-    let bottom = match lab.is_in_chapter() {
-        true if has_low_panel(lab) && window_height() < 760.0 => 254.0,
-        true => return sentence_insets(),
-        false => 264.0,
-    };
-    Insets { top: 52.0, bottom }
-}
-
-/// Returns how much of a phone's stage a chapter's sentence and its buttons hide at the top and at the bottom,
-/// in pixels. This does not depend on the length of the sentence, so that neither the nodes nor the
-/// buttons move. stacked.css contains the same sizes.
-pub fn sentence_insets() -> Insets {
-    let bottom = if window_height() >= 760.0 { 342.0 } else { 318.0 };
-    Insets { top: 52.0, bottom }
 }

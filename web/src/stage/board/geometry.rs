@@ -19,6 +19,8 @@ const REPLACEMENT_SHARE: f64 = 0.52;
 /// Half the gap between these two, and how far they reach beyond a row of one line.
 const HALF_STACK_GAP: f64 = 1.0;
 const STACK_OVERHANG: f64 = 1.0;
+/// The board of a phone is narrower than this.
+const NARROW_BELOW_WIDTH: f64 = 420.0;
 
 pub(super) struct Geometry<'a> {
     pub(super) grid: Grid,
@@ -69,10 +71,11 @@ impl Geometry<'_> {
         )
     }
 
-    /// In a lesson with low rows, a replaced entry gets a line of its own. Elsewhere, the rows must stand still.
+    /// In a lesson with low rows or on a phone, a replaced entry gets a line of its own. Elsewhere, the rows must stand still.
     pub(super) fn has_two_lines(&self, row: &table::Row) -> bool {
         let is_lesson = self.table.is_roomy && !self.table.has_only_terms && !self.grid.is_large;
-        is_lesson && !row.head.replaced.is_empty() && !self.grid.has_room_below_cells()
+        let is_tight = !self.grid.has_room_below_cells() || self.grid.area.width() < NARROW_BELOW_WIDTH;
+        is_lesson && is_tight && !row.head.replaced.is_empty()
     }
 
     /// The area of all cells of a node's row.

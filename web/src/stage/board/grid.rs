@@ -12,7 +12,8 @@ use std::ops::Range;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const ROW_PITCH_MAX: f64 = 54.0;
-const LARGE_ROW_PITCH_MIN: f64 = 36.0;
+/// In units of the font size.
+const LARGE_ROW_PITCH_MIN: f64 = 2.25;
 const LARGE_ROW_PITCH_MAX: f64 = 76.0;
 /// A narrower board uses smaller margins and a smaller font.
 const NARROW_BELOW_WIDTH: f64 = 420.0;
@@ -139,7 +140,8 @@ impl Grid {
 
     /// Returns true if the rows of a [large](Self::large) grid can have two lines of text.
     pub(crate) fn has_room_for_large(area: Rect, rows: usize) -> bool {
-        Self::large(area, rows).rows_height >= LARGE_ROW_PITCH_MIN * count_as_f64(rows)
+        let grid = Self::large(area, rows);
+        grid.rows_height >= LARGE_ROW_PITCH_MIN * grid.font * count_as_f64(rows)
     }
 
     /// The grid of the opening once its large cells have run out.

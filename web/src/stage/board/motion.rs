@@ -4,7 +4,7 @@
 //! of its own.
 
 use crate::stage::layout::count_as_f64;
-use crate::ui::geometry::decimal;
+use crate::ui::geometry::{Point, decimal};
 use js_sys::{Array, Function, Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
@@ -30,6 +30,13 @@ impl Slide {
         };
         animate(columns, &[self.distance, 0.0].map(keyframe), 0.0);
     }
+}
+
+/// Moves a cell from its old place to the one at which it is drawn.
+pub(super) fn glide(cell: &Element, from: Point, to: Point) {
+    let keyframe = |Point { x, y }| object(&[("translate", format!("{} {}", pixels(x), pixels(y)).into())]);
+    let offset = Point::new(from.x - to.x, from.y - to.y);
+    animate(cell, &[offset, Point::default()].map(keyframe), 0.0);
 }
 
 /// Fades in the cell at `position` among those with which a node catches up.

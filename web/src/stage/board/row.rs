@@ -47,6 +47,8 @@ pub(super) enum Change {
     Cells,
     Positions,
     Colours,
+    /// Large cells have become small, or the other way round.
+    Size,
 }
 
 impl RowSvg {
@@ -104,7 +106,10 @@ impl RowSvg {
                     arrivals += 1;
                 }
                 self.place(&drawn.shapes.group, geometry.table.slides(column));
-                let is_redrawn = drawn.update(cell, rect, change == Change::Colours);
+                if is_animated && change == Change::Size {
+                    motion::glide(&drawn.shapes.group, drawn.rect.centre(), rect.centre());
+                }
+                let is_redrawn = drawn.update(cell, rect, change >= Change::Colours);
                 if is_new || is_redrawn || drawn.cell != *cell {
                     drawn.describe(cell, &cell.describe(cluster, row.head.node));
                 }

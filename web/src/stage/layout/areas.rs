@@ -40,8 +40,6 @@ pub struct Frame {
     pub has_large_cells: bool,
     /// True if the switch "keep writing" is next to the client.
     pub has_switch: bool,
-    /// True if the caption is below a board that is beside the network. The lower inset then applies only to the board.
-    pub has_caption_below_board: bool,
     /// True if the stage grows when the board appears, so that moving nodes must go on to their new places.
     pub grows: bool,
 }
@@ -95,18 +93,16 @@ impl Areas {
         let is_low = size.width >= LOW_STAGE.width && size.height < LOW_STAGE.height;
         if (is_low || size.width >= SIDE_BY_SIDE_MIN.0) && size.width >= free.height() * SIDE_BY_SIDE_MIN.1 {
             let edge = (size.width * 0.025).max(MARGIN);
-            let bottom = match frame.has_caption_below_board {
-                true => (size.height - MARGIN / 2.0).max(free.bottom),
-                false => free.bottom,
-            };
             return Self {
-                network: Rect::new(0.0, free.top, split, bottom),
+                network: Rect { right: split, ..free },
                 board: Rect::new(split + MARGIN, free.top, size.width - edge, board_bottom),
                 has_switch,
                 has_second_client: false,
             };
         }
-        let wanted = Grid::height_for(count).max(free.height() * 0.38);
+        // A ring of three needs less height.
+        let share = if count <= 3 { 0.45 } else { 0.38 };
+        let wanted = Grid::height_for(count).max(free.height() * share);
         let mut board = wanted.min(free.height() * 0.5);
         if count <= 5 {
             board = board.min((free.height() - ROUND_RING_HEIGHT).max(TAPPABLE_BOARD_HEIGHT));
