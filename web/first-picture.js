@@ -77,7 +77,8 @@
         const beside = 6 + sideWidth + (isTucked ? 0 : rim);
         const [wide, high] = [(room - 2 * beside) / across, (height - top - 5 - above - below) / down];
         const max = Math.max(rim, 28) * 5.35;
-        const flatness = isFull ? (isCompact ? 1.9 : 1.35) : height - top < 175 ? 3.7 : 1.9;
+        const fullFlatness = isCompact ? (height - top >= 205 ? 1.45 : 1.9) : 1.35;
+        const flatness = isFull ? fullFlatness : height - top < 175 ? 3.7 : 1.9;
         const [rx, ry] = [Math.min(wide, high * flatness, max), Math.min(high, wide * 1.5, max)];
         const first = (top + height - ry * down + above - below) / 2;
         const centres = angles.map((angle) => ({ x: width / 2 + rx * Math.sin(angle), y: first + ry * (1 - Math.cos(angle)) }));
@@ -138,7 +139,7 @@
     for (const { a, b, element } of links) {
       const [from, to] = [centres[a], centres[b]];
       if (!from || !to) continue;
-      const gap = (radius + 10) / Math.hypot(to.x - from.x, to.y - from.y);
+      const gap = (radius + (radius < 15 ? 8 : 10)) / Math.hypot(to.x - from.x, to.y - from.y);
       const [x, y] = [(to.x - from.x) * gap, (to.y - from.y) * gap];
       for (const line of element.children) set(line, { x1: from.x + x, y1: from.y + y, x2: to.x - x, y2: to.y - y });
     }

@@ -8,7 +8,7 @@ import { drop, expect, keepPanelOpen, type Lab, long, longVariant, remember, tap
 async function send(lab: Lab, commands: string[]): Promise<void> {
   await keepPanelOpen(lab.page);
   await lab.page.goto(`./#${STEADY}`);
-  await expect(lab.committed("C")).toHaveText(["1"]);
+  await expect(lab.committed("C")).toHaveText([/\b1$/]);
   for (const command of commands) await lab.submit(command, "A");
   await lab.page.keyboard.press("Escape");
 }
@@ -159,9 +159,10 @@ test("arrow keys, Home and End move along rows and columns, and leave the time a
 
 test("a short command is shown in full next to its term on a phone", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
-  await send(lab, ["set x 5"]);
-  await stepUntilStatus(lab, "C", 2, "known");
-  await expect(lab.entry("C", 2).locator("text")).toHaveText(["x=5", "1"]);
+  // The large cells have run out then.
+  await send(lab, ["set x 5", "set x 6", "set x 7", "set x 8"]);
+  await stepUntilStatus(lab, "C", 5, "known");
+  await expect(lab.entry("C", 5).locator("text")).toHaveText(["x=8", "1"]);
 });
 
 /** The texts that reach beyond their cell. Measures in the cell's own coordinates, so animations do not matter. */

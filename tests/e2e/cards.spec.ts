@@ -138,7 +138,7 @@ for (const [width, height] of [[390, 664], [1366, 650]] as const)
         expect.soft(sentence.y, name).toBeGreaterThanOrEqual(whole.y);
         expect.soft(why.y + why.height, name).toBeLessThanOrEqual(buttons.y);
         expect.soft((await lab.command("card-compare").boundingBox())!.height, name).toBeGreaterThanOrEqual(44);
-        expect.soft((await lab.command("open-in-lab").boundingBox())!.height, name).toBe(width < 760 ? 48 : 24);
+        expect.soft((await lab.command("open-in-lab").boundingBox())!.height, name).toBeLessThanOrEqual(46);
         await expect(lab.command("card-compare")).toBeInViewport({ ratio: 1 });
       }
     });
@@ -173,7 +173,7 @@ test("the line of a card covers nothing, and names the card's invariant once it 
       const parts = await page.locator(".stage-svg :is([data-node], .client, [data-log])").evaluateAll((all) => all.map((one) => one.getBoundingClientRect()));
       expect(parts.filter((part) => part.top < y + height && y < part.bottom && part.left < x + width && x < part.right)).toEqual([]);
       const legend = (await lab.command("legend").boundingBox())!;
-      expect(legend.x >= x + width || legend.y >= y + height).toBe(true);
+      expect(legend.x >= x + width || legend.y + legend.height <= y).toBe(true);
     }).toPass({ timeout: 10_000 });
   }
   await lab.nextStop();

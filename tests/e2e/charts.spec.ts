@@ -117,6 +117,7 @@ for (const lang of ["en", "de"]) {
         },
         [row, button] as const,
       );
+    await page.locator('[data-command="tab-feed"]').click();
     await expect.poll(() => cramped(".tabs", ".tab")).toEqual({ count: 4, lines: 1, cut: [], outside: [], broken: [] });
     await page.setViewportSize({ width: 390, height: 844 });
     await page.locator('[data-command="sheet-feed"]').click();

@@ -81,6 +81,10 @@ test("panel opens for a step without moving the ring, and only the visitor's own
   await lab.command("step").click();
   await expect(page.locator(".step-parts")).toBeVisible();
   expect(await boxes(page, "[data-disc]")).toEqual(ring);
+  await page.keyboard.press("Escape");
+  await expect(page.locator(".step-parts")).toHaveCount(0);
+  await lab.command("step").click();
+  await expect(page.locator(".step-parts"), "the next step opens it again").toBeVisible();
   await lab.command("play").click();
   await loadAfresh(page, "./?seed=2b");
   await lab.leader();

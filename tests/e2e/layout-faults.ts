@@ -12,9 +12,10 @@ export function crowding(): { faults: string[]; count: number } {
     return true;
   };
   const said = (one: Element) => `${one.getAttribute("data-command") ?? one.getAttribute("data-field") ?? `${one.tagName.toLowerCase()}.${one.className}`} “${(one.textContent ?? "").trim().slice(0, 32)}”`;
-  /** What the user has opened may cover the rest of the page, and so may a sticky heading. */
+  const pinned = [...top.querySelectorAll(".frame-bar, .frame-caption")].filter((one) => getComputedStyle(one).position === "fixed");
+  /** What the user has opened may cover the rest of the page, and so may what stays in place while the page scrolls. */
   const isOnTop = (one: Element) => {
-    for (let at: Element | null = one; at; at = at.parentElement) if (at.matches(".sheet, .card") || getComputedStyle(at).position === "sticky") return at;
+    for (let at: Element | null = one; at; at = at.parentElement) if (at.matches(".sheet, .card") || pinned.includes(at) || getComputedStyle(at).position === "sticky") return at;
     return undefined;
   };
   /** The browser finds nothing outside the window, where a sheet still covers the stage. */
@@ -84,7 +85,7 @@ export function crowding(): { faults: string[]; count: number } {
       faults.push(`too wide: ${said(box)}`);
   }
   // The texts of the stage, and the controls, which cover what is behind them.
-  const covers = [...top.querySelectorAll(".sheet, .card")].map((one) => one.getBoundingClientRect());
+  const covers = [...top.querySelectorAll(".sheet, .card"), ...pinned].map((one) => one.getBoundingClientRect());
   const isOpen = (box: DOMRect) => covers.every((at) => box.bottom < at.top || box.top > at.bottom || box.right < at.left || box.left > at.right);
   for (const one of top.querySelectorAll<SVGTextElement>(".stage-svg :is(.board, .labels) text")) {
     const box = one.getBoundingClientRect();

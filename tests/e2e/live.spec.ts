@@ -182,6 +182,7 @@ test("node that joins appears on the page", long, async ({ lab, cluster, page })
     execFileSync(PROGRAM, ["members", "add", "4", "-c", config]);
     await expect(lab.node("D")).toHaveAttribute("data-member", "voter");
     await expect(page.locator('[data-log="D"] .entry-text').last()).toHaveText("+#4");
+    await lab.panel("feed");
     await expect(page.locator(".aside").getByText("#4 is a learner without a vote")).toHaveText(/^#4 is a learner/);
   } finally {
     joiner.kill("SIGINT");

@@ -249,6 +249,20 @@ test.describe("with the browser's bars", () => {
     await expect(page.locator("[data-sheet] [data-feed]")).toBeVisible();
   });
 
+  test("a chosen node is in sight until the command has gone to it", async ({ lab, page }) => {
+    await lab.open({ seed: "2a", speed: "1" });
+    await lab.leader();
+    await lab.nodeCommand("B", "send-to");
+    const choice = page.locator('[data-field="node"]');
+    await expect(choice).toHaveValue("B");
+    await expect(page.locator(".submit-choices")).toHaveCSS("opacity", "1");
+    await tap(page, lab.command("submit"));
+    await expect(choice).toHaveValue("leader");
+    await lab.command("split-network").click();
+    await page.setViewportSize({ width: 320, height: 568 });
+    await expect(lab.command("mend-all"), "the narrowest bar has the cure").toBeInViewport({ ratio: 0.99 });
+  });
+
   test("held sideways, the lab gives the board half of the width", async ({ lab, page }) => {
     await lab.open({ seed: "2a", speed: "1" });
     await lab.leader();

@@ -66,7 +66,7 @@ test("one click returns to the run before the scenes, unchanged, after several s
   await expect(page.locator("[data-lane]")).toHaveCount(0);
 });
 
-test("on a phone, one button leads to the scenes, and the hint is below the stage", long, async ({ lab, page }) => {
+test("on a phone, one button leads to the scenes, and the hint is above the stage", long, async ({ lab, page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await lab.open({ seed: "2a", speed: "1" });
   await expect(page.locator("[data-scenes] button:visible")).toHaveText(["Stop the leader", "Split the network", "More"]);
@@ -77,7 +77,7 @@ test("on a phone, one button leads to the scenes, and the hint is below the stag
   await last.click();
   await expect(notice(lab)).toContainText("lost");
   const [stage, hint] = [await page.locator("#stage").boundingBox(), await notice(lab).boundingBox()];
-  expect(hint!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
+  expect(hint!.y + hint!.height).toBeLessThanOrEqual(stage!.y);
 });
 
 test("a scene says that it has five nodes, clips no button, and keeps its hint in the lab", long, async ({ lab, page }) => {
@@ -86,7 +86,8 @@ test("a scene says that it has five nodes, clips no button, and keeps its hint i
   await expect(notice(lab)).toContainText("This scene uses 5 nodes.");
   await expect(lab.command("mend-all")).toHaveText("Heal all");
   const [more, heal] = [await lab.command("scenes").boundingBox(), await lab.command("mend-all").boundingBox()];
-  expect(more!.x + more!.width).toBeLessThanOrEqual(Math.min(heal!.x, 640));
+  expect(heal!.x + heal!.width).toBeLessThanOrEqual(more!.x);
+  await expect(lab.command("scenes")).toBeInViewport({ ratio: 1 });
   await page.locator('[data-place="challenges"]').click();
   await expect(page).toHaveTitle("Challenges \u2013 Raftarium");
   expect(await notice(lab).count()).toBe(0);

@@ -168,20 +168,25 @@ async function nodePositions(page: Page): Promise<number[]> {
   }));
 }
 
-for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2], ["wall", { width: 1920, height: 1080 }, 2], ["phone", PHONE, 4]] as const) {
-  test(`every sentence of the tour fits on ${lines} lines: ${name}`, longVariant(name !== "wall"), async ({ lab, page }) => {
+for (const [name, viewport] of [["desk", { width: 1280, height: 720 }], ["wall", { width: 1920, height: 1080 }], ["phone", PHONE]] as const) {
+  test(`every sentence of the tour fits the caption in its usual type: ${name}`, longVariant(name !== "wall"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     await at(lab, "tour/write/promise");
     const sentences = CHAPTERS.flatMap((chapter) => chapter.sentences);
     expect(sentences.length).toBeGreaterThan(180);
-    const long = await page.locator(".course-caption").evaluate((caption, { sentences, lines }) => {
-      const shown = caption.cloneNode() as HTMLElement;
-      caption.after(shown);
-      const height = Number.parseFloat(getComputedStyle(caption).lineHeight) * (lines + 0.5);
-      const long = sentences.filter((sentence) => ((shown.textContent = sentence), shown.offsetHeight > height));
-      shown.remove();
-      return long;
-    }, { sentences, lines });
+    const long = await page.locator(".frame-caption").evaluate((band: HTMLElement, sentences) => {
+      const shown = band.querySelector(".lesson-caption")!.cloneNode(true) as HTMLElement;
+      shown.style.position = "absolute";
+      shown.style.inset = `0 ${getComputedStyle(band).paddingRight} auto`;
+      band.style.setProperty("--type-scale", "1");
+      band.append(shown);
+      return sentences.filter((sentence) => {
+        const [first, ...rest] = sentence.split(/(?<=[.?!]) /);
+        shown.querySelector(".lesson-first")!.textContent = first!;
+        shown.querySelector(".lesson-rest")!.textContent = rest.join(" ");
+        return shown.offsetHeight > band.offsetHeight;
+      });
+    }, sentences);
     expect(long).toEqual([]);
   });
 
@@ -624,7 +629,7 @@ test("the feedback on an answer does not push the caption onto a node", long, as
     await page.locator("[data-answer]").first().click();
     // The answer starts the stop. A click on "Skip ahead" could come after its end, and would then leave it.
     await expect(page.locator(".course-judged")).toBeVisible({ timeout: 60_000 });
-    const top = await page.locator(".course-caption").evaluate((caption) => caption.getBoundingClientRect().top);
+    const top = await page.locator(".lesson-caption").evaluate((caption) => caption.getBoundingClientRect().top);
     const low = await lab.nodes().evaluateAll((nodes) => Math.max(...nodes.map((node) => node.querySelector("[data-disc]")?.getBoundingClientRect().bottom ?? 0)));
     expect(low, stop).toBeGreaterThan(0);
     expect(low, stop).toBeLessThanOrEqual(top + 1);

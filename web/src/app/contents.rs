@@ -39,11 +39,8 @@ impl App {
                 self.visit.lab.cluster().nodes() as usize >= CROWDED_NODE_COUNT,
             ),
             ("notice", notice.is_some() || has_hint),
-            ("offers", notice.is_some_and(|notice| !notice.offers.is_empty())),
             ("only-answer", has_only_answer),
-            ("page", layout.full_page.is_some()),
             ("sheet", sheet.is_some()),
-            ("step", shown.step.is_some()),
             (
                 "step-beside-logs",
                 has_step_sheet && !layout.sheet_has_tabs && !is_comparing,

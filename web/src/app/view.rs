@@ -85,7 +85,7 @@ impl App {
                  data-size={self.visit.lab.cluster().nodes().to_string()} data-has={self.contents()}
                  data-frame={page.is_framed.then_some("")} data-panel={self.has_open_panel().then_some("")} data-wide={wide.then_some("true")} data-tour={self.visit.lab.is_in_chapter().then_some("true")}
                  data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.shown.live.as_ref().is_some_and(LiveView::controls_real_cluster).then_some("true")}
-                 data-newcomer={self.is_newcomer().then_some("true")} data-tries={self.visit.lab.is_in_exercise().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
+                 data-newcomer={self.is_newcomer().then_some("true")} data-slides={self.visit.layout.slides.then_some("true")}>
                 if !self.visit.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE.now() }</a>
                 <Header compact={self.visit.layout.compact} has_sections={crate::features::layout::has_wide_header()} menu={self.visit.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={header_facts}

@@ -12,7 +12,7 @@ const COMPACT_LANDSCAPE_BELOW_SIZE: (f64, f64) = (960.0, 480.0);
 /// Returns `true` if the window gets the phone layout.
 pub fn is_compact() -> bool {
     let (width, height) = (browser::window_width(), browser::window_height());
-    // Beside the panel, the ring of an upright tablet would have half the size.
+    // Beside the board, the ring of an upright tablet would have half the size.
     let is_upright = height >= 1.3 * width;
     width < COMPACT_BELOW_WIDTH
         || (width < COMPACT_LANDSCAPE_BELOW_SIZE.0 && (is_upright || height < COMPACT_LANDSCAPE_BELOW_SIZE.1))

@@ -56,7 +56,8 @@ pub fn reveal_step(lab: &mut Lab, layout: &mut Layout) {
         (Panel::Inspector, selection) => selection.is_none(),
         (tab, _) => tab == Panel::Settings,
     };
-    if is_outdated && !layout.compact {
+    let can_open = !layout.is_panel_open && !layout.slides && !lab.is_in_chapter();
+    if (is_outdated || can_open) && !layout.compact {
         lab.change(|parts, _| parts.selected.forget_why());
         layout.show(layout.home_tab);
     }
@@ -65,7 +66,7 @@ pub fn reveal_step(lab: &mut Lab, layout: &mut Layout) {
     }
 }
 
-/// Selects an element, and shows its details where there is room. `None` clears the selection and leaves them.
+/// Selects an element, and shows its details where there is room. `None` clears the selection and closes them.
 pub fn select(selection: Option<Selection>, lab: &mut Lab, layout: &mut Layout) {
     // Close the open explanation. Otherwise, the inspector would show it instead of the selection.
     lab.change(|parts, _| parts.selected.forget_why());

@@ -6,6 +6,7 @@ use raft_sim::{Letter, LossReason, MessageId, MessageKind, PacketKind, say, stor
 // ---- nodes, links and messages ----
 
 pub const STAGE: Text = Text::new("The cluster", "Der Cluster");
+pub const CONTROLS: Text = Text::new("Controls", "Bedienung");
 pub const CLIENT: Text = Text::new("client", "Client");
 
 pub fn term(term: u64) -> String {

@@ -107,7 +107,7 @@ impl ClientSvg {
         self.line_end.forget();
         let (ClientPlace { body, label, .. }, font) = (layout.client_place(self.is_second), layout.font);
         set_rect(&self.body, body, body.height() / 2.0);
-        // It grows downwards, because the toolbar is above it.
+        // It grows downwards, because the header is above it.
         let bottom = body.bottom.max(body.top + TOUCH_HEIGHT);
         set_rect(&self.touch_target, Rect { bottom, ..body }, 0.0);
         let middle = body.centre().y;

@@ -310,7 +310,7 @@ impl Stage {
     fn compute_layout(&self, count: usize, size: Size) -> Layout {
         let mut areas = Areas::new(count, size, self.insets, self.page_frame);
         if self.focus.hides(Sign::Logs) && !self.page_frame.has_panel {
-            areas = areas.without_board(size);
+            areas = areas.without_board(size, self.page_frame);
         }
         areas.has_second_client = self.second_client.is_some();
         let ring = Layout::new(count, size, areas, &[]);

@@ -1,7 +1,7 @@
 //! The two lower bands of the page's frame: the caption and the bar. A mode only fills them.
 //! app/frame.css gives them their places.
 
-use crate::browser;
+use crate::{browser, i18n};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -29,7 +29,7 @@ impl Bands {
         html! {
             <>
                 <div class="frame-caption">{ self.caption }</div>
-                <div class="frame-bar">
+                <div class="frame-bar" role="region" aria-label={i18n::CONTROLS.now()}>
                     { self.pause }
                     <div class="frame-place">{ self.place }</div>
                     <div class="frame-actions">{ self.actions }</div>

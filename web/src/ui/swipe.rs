@@ -34,10 +34,10 @@ impl Swipe {
                 let target = event
                     .target()
                     .and_then(|target| target.dyn_into::<Element>().ok());
-                // Swipes on buttons and logs are ignored: buttons handle touches themselves, and the logs
+                // Swipes on controls and logs are ignored: controls handle touches themselves, and the logs
                 // scroll sideways.
-                let taken =
-                    target.is_some_and(|target| target.closest("button, .logs").ok().flatten().is_some());
+                let taken = target
+                    .is_some_and(|target| target.closest("button, form, .logs").ok().flatten().is_some());
                 let finger = event.pointer_type() == "touch" && event.is_primary();
                 down.set((finger && !taken).then(|| point(&event)));
             }),

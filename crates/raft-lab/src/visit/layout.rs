@@ -128,8 +128,13 @@ impl Layout {
             self.sheet = Some(panel);
             self.sheet_has_tabs = false;
         } else {
-            (self.tab, self.is_panel_open) = (panel, true);
+            self.open_tab(panel);
         }
+    }
+
+    pub(super) const fn open_tab(&mut self, panel: Panel) {
+        self.tab = panel;
+        self.is_panel_open = true;
     }
 
     /// Returns to the task, or to the story if the user keeps it open. Otherwise closes the panel or the sheet.

@@ -257,7 +257,7 @@ impl Visit {
         layout.set_home(home_tab(lab));
         match route.tab {
             Some(Panel::Feed) => layout.close_panel(),
-            Some(tab) => (layout.tab, layout.is_panel_open) = (tab, true),
+            Some(tab) => layout.open_tab(tab),
             None => {}
         }
         (layout.slides, layout.rule, layout.sheet) =
@@ -291,7 +291,7 @@ impl Visit {
         if let Some(edit) = lab.cluster().edits().next().filter(|_| loaded.is_some()) {
             layout.rule.get_or_insert(edit.rule());
             if layout.tab == Panel::Feed {
-                (layout.tab, layout.is_panel_open) = (Panel::Rules, true);
+                layout.open_tab(Panel::Rules);
             }
         }
     }

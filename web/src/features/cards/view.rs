@@ -1,4 +1,4 @@
-//! Views of Break Raft: the list of cards, and the line above the stage of one.
+//! Views of Break Raft: the list of cards, and the line on the stage of one.
 
 use crate::features::cards::drawing::drawing;
 use crate::features::cards::made::{made, use_pictures};
@@ -116,7 +116,7 @@ pub(super) fn card_view(
     }
 }
 
-/// The line above the stage that names the card's invariant, once the run has violated it. It waits until the
+/// The line on the stage that names the card's invariant, once the run has violated it. It waits until the
 /// bet is decided, because it would give the answer away.
 pub fn violation_line(lab: &Lab, invariants: &InvariantsView) -> Option<Html> {
     let invariant = lab

@@ -4,6 +4,7 @@ use crate::browser;
 use crate::features::client::content::Submission;
 use crate::features::client::notation::expand_command;
 use crate::features::client::submit::SubmitForm;
+use crate::features::layout::is_compact;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use raft_lab::Lab;
@@ -82,6 +83,10 @@ impl CommandForm {
                 .cast::<HtmlInputElement>()
                 .inspect(|field| field.set_value(""));
         }
+        // A phone has no room to keep a chosen node in sight.
+        if is_accepted && is_compact() {
+            choose_recipient(&self.field, None);
+        }
         // On a phone, the keyboard would cover the caption.
         if is_accepted && browser::matches("(pointer: coarse)") {
             browser::element(".submit :focus").map(|control| control.unchecked_into::<HtmlElement>().blur());
@@ -108,7 +113,10 @@ impl CommandForm {
     pub fn focus_for(&self, node: Option<NodeId>) {
         // Wait until the page is rendered again: during the introduction, it has no command field.
         let field = self.field.clone();
-        browser::set_timeout(0, move || focus_with_recipient(&field, node));
+        browser::set_timeout(0, move || {
+            choose_recipient(&field, node);
+            field.cast::<HtmlElement>().map(|field| field.focus());
+        });
     }
 
     pub fn view(&self, page: &Page, last: Option<&Submission>) -> Html {
@@ -132,9 +140,8 @@ fn suggestion(lab: &Lab) -> String {
     }
 }
 
-/// Moves the focus to the command field and selects the receiver: this node, or the leader if `node` is
-/// `None`.
-fn focus_with_recipient(field: &NodeRef, node: Option<NodeId>) {
+/// Selects the receiver in the form of this field. `None` means the leader.
+fn choose_recipient(field: &NodeRef, node: Option<NodeId>) {
     let Some(field) = field.cast::<HtmlElement>() else {
         return;
     };
@@ -143,5 +150,4 @@ fn focus_with_recipient(field: &NodeRef, node: Option<NodeId>) {
     if let Some(choice) = choice.and_then(|choice| choice.dyn_into::<HtmlSelectElement>().ok()) {
         choice.set_value(&node.map_or_else(|| "leader".to_owned(), |node| letter(node).to_string()));
     }
-    let _ = field.focus();
 }

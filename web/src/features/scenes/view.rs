@@ -45,6 +45,7 @@ pub fn undoing_command(facts: &Facts) -> Option<Command> {
 
 /// Renders the row. `shown` is the current scene, and `true` if there is an earlier run to return to.
 pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
+    let undoing = undoing_command(&page.facts);
     // An unavailable button keeps the focus, and a press on it shows the reason.
     let button = |command: Command| {
         let reason = command.disabled_reason(&page.facts);
@@ -53,7 +54,7 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
             (event.detail() < 2).then_some(Request::Command(command))
         });
         html! {
-            <button type="button" class="button scene" data-command={command.name()} {onclick}
+            <button type="button" class="button scene" data-command={command.name()} {onclick} data-undoes={(undoing == Some(command)).then_some("")}
                     aria-disabled={reason.is_some().then_some("true")} title={reason.unwrap_or_else(|| command.entry().help().to_string())}>
                 { command.label().now() }
             </button>
@@ -75,6 +76,7 @@ pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
             if page.facts.failing {
                 <CommandButton command={Command::KeepFailing} label={texts::STOP_FAILING.now()} facts={page.facts}
                                class="scene" onclick={page.on(Request::Command)} />
+                { for undoing.map(button) }
             } else {
                 <span class="scenes-first">{ for in_bar(&page.facts).map(button) }</span>
             }

@@ -80,7 +80,7 @@ pub(crate) fn switch(guide: &Guide, cluster: &Cluster) -> Option<Remedy> {
     Remedy::switch(rule, on, cluster)
 }
 
-/// Returns the commands of a chapter's exercise that have no button next to a node or at the client.
+/// Returns the commands of a chapter's exercise that have no button in the menu of a node.
 /// Each has the node that the solution names, because a click on a node does not select it.
 pub(crate) fn tools(guide: &Guide, cluster: &Cluster) -> Vec<(Command, Option<NodeId>)> {
     (solution(guide, cluster).into_iter())

@@ -52,13 +52,10 @@ impl Tour {
         let lesson = page.lab.modes().card().and_then(OpenCard::lesson);
         let step = (at.decision.filter(|_| !page.layout.slides))
             .map(|decision| step_button(decision, page.on(|_| Request::OpenStep)));
-        let (leave, step) = match step {
-            _ if page.layout.slides => (leave_slides(page), Html::default()),
-            Some(step) => (Html::default(), step),
-            None => (
-                command_button(page, Command::OpenInLab, "quiet-button"),
-                Html::default(),
-            ),
+        let leave = match step {
+            _ if page.layout.slides => leave_slides(page),
+            Some(_) => Html::default(),
+            None => command_button(page, Command::OpenInLab, "quiet-button"),
         };
         let tool = |(command, node)| command_button_on(page, command, node);
         let (guide, cluster) = (chapter.guide(), page.lab.cluster());
@@ -69,7 +66,7 @@ impl Tour {
         let buttons = Buttons {
             tools,
             leave,
-            step,
+            step: step.unwrap_or_default(),
             is_framed: page.is_framed,
             lesson: lesson.map(|card| lesson_view(card, Some(&onpress).filter(|_| can_compare))),
             is_playing: chapter.is_moving().then_some(page.lab.playing()),

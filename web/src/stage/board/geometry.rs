@@ -2,7 +2,7 @@
 
 use crate::stage::board::cell::{Cell, Content, Status};
 use crate::stage::board::columns::Column;
-use crate::stage::board::grid::Grid;
+use crate::stage::board::grid::{Grid, NARROW_BELOW_WIDTH};
 use crate::stage::board::table::{self, Table};
 use crate::ui::geometry::Rect;
 use raft_sim::NodeId;
@@ -19,8 +19,6 @@ const REPLACEMENT_SHARE: f64 = 0.52;
 /// Half the gap between these two, and how far they reach beyond a row of one line.
 const HALF_STACK_GAP: f64 = 1.0;
 const STACK_OVERHANG: f64 = 1.0;
-/// The board of a phone is narrower than this.
-const NARROW_BELOW_WIDTH: f64 = 420.0;
 
 pub(super) struct Geometry<'a> {
     pub(super) grid: Grid,

@@ -16,7 +16,7 @@ const ROW_PITCH_MAX: f64 = 54.0;
 const LARGE_ROW_PITCH_MIN: f64 = 2.25;
 const LARGE_ROW_PITCH_MAX: f64 = 76.0;
 /// A narrower board uses smaller margins and a smaller font.
-const NARROW_BELOW_WIDTH: f64 = 420.0;
+pub(super) const NARROW_BELOW_WIDTH: f64 = 420.0;
 /// The room between the rows of two islands.
 const ISLAND_GAP: f64 = 9.0;
 /// A board has room for this many tiles, as far as their width allows it.

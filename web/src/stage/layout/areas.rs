@@ -55,15 +55,16 @@ impl Areas {
     }
 
     /// Moves the network to the middle, for a lesson that hides the board.
-    pub fn without_board(self, size: Size) -> Self {
+    pub fn without_board(self, size: Size, frame: Frame) -> Self {
         let Self { network, board, .. } = self;
+        let foot = board.bottom + frame.below_board;
         let margin = (size.width - network.width()) / 2.0;
         // In all the height of a phone, the ring would become an oval.
-        let spare = (board.bottom - network.top - size.width * 1.05).max(0.0) / 2.0;
+        let spare = (foot - network.top - size.width * 1.05).max(0.0) / 2.0;
         let (top, bottom) = if margin > 0.0 {
             (network.top, network.bottom)
         } else {
-            (network.top + spare, board.bottom - spare)
+            (network.top + spare, foot - spare)
         };
         Self {
             network: Rect::new(margin, top, size.width - margin, bottom),

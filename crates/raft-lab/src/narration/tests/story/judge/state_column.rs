@@ -25,8 +25,10 @@ pub(crate) fn findings(lab: &Lab) -> Vec<String> {
     };
     let shows = |key: &str| up.iter().all(|node| is_true(*node, key));
     let keys = Vec::from_iter(up.iter().flat_map(|node| pairs(*node)).map(|(key, _)| key));
-    // The counter of the routine writes must not hide a difference in another key.
+    // The counter of the routine writes is shown only if it has changed last, and hides no difference in another key.
     let is_told = |key: &str| key != raft_sim::traffic::KEY || keys.iter().all(|other| *other == key);
+    let latest = |node: &NodeId| cluster.machine(*node).unwrap().latest().map(|(key, _)| key);
+    let is_latest = |key: &str| up.iter().any(|node| latest(node) == Some(key));
     let told = |node| Vec::from_iter(pairs(node).into_iter().filter(|(key, _)| is_told(key)));
     let text = format!("{} {}", caption.says, caption.why);
     let mut named = WRITE
@@ -36,7 +38,12 @@ pub(crate) fn findings(lab: &Lab) -> Vec<String> {
         _ if down.iter().any(|node| !line(*node).is_empty()) => "a stopped node has a state",
         _ if keys.is_empty() => return Vec::new(),
         Some(key) if !shows(key) => "not the key of the caption",
-        None if !keys.iter().any(|key| shows(key)) => "not one key with its values",
+        None if !keys
+            .iter()
+            .any(|key| (is_told(key) || is_latest(key)) && shows(key)) =>
+        {
+            "not one key with its values"
+        }
         None if up.iter().any(|node| told(*node) != told(up[0]))
             && up.iter().all(|node| line(*node) == line(up[0])) =>
         {
