@@ -77,7 +77,7 @@
         const beside = 6 + sideWidth + (isTucked ? 0 : rim);
         const [wide, high] = [(room - 2 * beside) / across, (height - top - 5 - above - below) / down];
         const max = Math.max(rim, 28) * 5.35;
-        const fullFlatness = isCompact ? (height - top >= 205 ? 1.45 : 1.9) : 1.35;
+        const fullFlatness = isCompact ? (height - top >= 175 ? 1.45 : 1.9) : 1.35;
         const flatness = isFull ? fullFlatness : height - top < 175 ? 3.7 : 1.9;
         const [rx, ry] = [Math.min(wide, high * flatness, max), Math.min(high, wide * 1.5, max)];
         const first = (top + height - ry * down + above - below) / 2;

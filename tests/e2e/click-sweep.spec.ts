@@ -68,7 +68,9 @@ for (const [number, { width, height, nodes, touch }] of CASES.entries())
           const at = { x: Math.round(from!.x + (to!.x - from!.x) * along + random(-4, 4)), y: Math.round(from!.y + (to!.y - from!.y) * along + random(-4, 4)) };
           const [nearest, second] = links.map((link) => ({ name: link.name, distance: distance(at, link.ends) })).sort((a, b) => a.distance - b.distance);
           const isOnNode = discs.some((disc) => Math.hypot(disc.x - at.x, disc.y - at.y) < disc.rim + 3);
-          if (isOnNode || second!.distance - nearest!.distance < 1) continue;
+          // The ballot of a node reaches beyond its rim.
+          const isOnBallot = await page.evaluate(({ x, y }) => document.elementFromPoint(x, y)?.closest(".ballot") != null, at);
+          if (isOnNode || isOnBallot || second!.distance - nearest!.distance < 1) continue;
           tried++;
           await press(at);
           const seen = await page.evaluate(faults, `${nearest!.name} both`);

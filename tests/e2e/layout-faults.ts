@@ -108,8 +108,9 @@ export function crowding(): { faults: string[]; count: number } {
       const wide = Math.min(a.box.right, b.box.right) - Math.max(a.box.left, b.box.left);
       const high = Math.min(a.box.bottom, b.box.bottom) - Math.max(a.box.top, b.box.top);
       if (wide <= 2 || high <= 5) continue;
-      // An open menu may cover one end of a line.
-      const menu = elementAt(Math.max(a.box.left, b.box.left) + wide / 2, Math.max(a.box.top, b.box.top) + high / 2)?.closest(".card");
+      // An open menu or a pinned bar may cover one end of a line.
+      const found = elementAt(Math.max(a.box.left, b.box.left) + wide / 2, Math.max(a.box.top, b.box.top) + high / 2) ?? null;
+      const menu = found?.closest(".card") ?? pinned.find((one) => one.contains(found));
       if (!menu || menu.contains(a.one) === menu.contains(b.one)) faults.push(`“${a.text.slice(0, 24)}” lies on “${b.text.slice(0, 24)}”`);
     }
   return { faults: [...new Set(faults)], count };
