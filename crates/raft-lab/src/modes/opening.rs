@@ -207,15 +207,10 @@ impl Mode for Opening {
         play_paced(parts, &mut self.script, frame, None);
     }
 
-    /// The ring has the whole stage until there is an entry to show.
+    /// The ring has the whole stage until the first write is near.
     fn focus(&self, cluster: &Cluster) -> Focus {
-        let has_entry = |node| {
-            cluster
-                .node(node)
-                .is_some_and(|node| node.status.last.index.0 > 0)
-        };
         let mut focus = Focus::default();
-        if self.is_newcomer() && !cluster.node_ids().any(has_entry) {
+        if self.is_newcomer() && !writes::are_logs_shown(cluster) {
             focus.hidden.push(Sign::Logs);
         }
         focus

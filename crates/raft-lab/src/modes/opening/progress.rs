@@ -5,7 +5,7 @@ pub use crate::modes::opening::stages::Stage;
 
 use crate::modes::opening::stages::Stages;
 use crate::modes::opening::step::Step;
-use crate::modes::opening::{ending, teaching};
+use crate::modes::opening::{ending, teaching, writes};
 use raft_narration::conditions::variant::without_choice;
 use raft_narration::conditions::{past_actions, starts_writing};
 use raft_sim::{Action, Run};
@@ -28,7 +28,10 @@ pub struct Progress {
 
 impl Progress {
     pub(super) fn of(run: &Run) -> Self {
-        let begun = Stages::of(run).in_order();
+        let mut begun = Stages::of(run).in_order();
+        if begun == [Stage::Elect] && writes::are_logs_shown(run.cluster()) {
+            begun.push(Stage::Write);
+        }
         let is_write = |action: &Action| action.request().is_some() || starts_writing(action);
         Self {
             stage: begun.last().copied().unwrap_or_default(),

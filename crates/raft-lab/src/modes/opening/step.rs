@@ -17,6 +17,7 @@ pub(super) enum Step {
         reaches_all: bool,
     },
     // Write
+    EmptyLogs,
     Writing(NodeId),
     Copying(NodeId),
     Committed {

@@ -33,7 +33,9 @@ pub(super) fn step(run: &Run) -> Option<Step> {
     let step = state(run)?;
     let begins = |record: &Record| match (step, &record.what) {
         (Step::Candidate(..), EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Candidate,
-        (Step::Elected { .. }, EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Leader,
+        (Step::Elected { .. } | Step::EmptyLogs, EventKind::Node(Event::RoleChanged { to, .. })) => {
+            *to == Role::Leader
+        }
         (Step::Committed { .. }, EventKind::Node(Event::Committed { .. })) => {
             record.node == run.cluster().leader()
         }
@@ -103,6 +105,9 @@ fn state(run: &Run) -> Option<Step> {
     }
     if writes::was_sent(run, FIRST) {
         return write_state(run, node);
+    }
+    if elections(run) == 1 && writes::are_logs_shown(cluster) && !writes::has_any_request(run) {
+        return Some(Step::EmptyLogs);
     }
     (elections(run) == 1).then(|| Step::Elected {
         leader: node,

@@ -76,6 +76,13 @@ pub(super) fn step(step: Step, is_by_page: bool) -> (String, String) {
                 },
             )
         }
+        Step::EmptyLogs => (
+            say!("Each node keeps a log.", "Jeder Knoten führt ein Log."),
+            say!(
+                "It lists the writes, in order. There are none yet.",
+                "Es listet die Schreibzugriffe der Reihe nach auf. Noch gibt es keine."
+            ),
+        ),
         Step::Writing(node) => {
             let node = node_name(node);
             (

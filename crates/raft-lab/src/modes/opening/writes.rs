@@ -9,7 +9,7 @@ use raft_narration::topology::reach::Reach;
 use raft_narration::topology::recipient::Recipient;
 use raft_narration::topology::running::{Voters, repairs, runs};
 use raft_sim::{
-    Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Run, SubmissionState,
+    Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Record, Role, Run, SubmissionState,
     SubmissionView,
 };
 
@@ -21,6 +21,10 @@ pub(super) const ON_LARGE_SIDE: &str = "set x 8";
 /// Leaves time for some rounds of heartbeats. With this value, the acknowledgements of the first write arrive one by one,
 /// and each later election that a watcher sees has one candidate.
 const FIRST_AFTER_ELECTION: Micros = Micros::from_millis(250);
+/// The empty logs are shown for the rest of that time.
+const LOGS_AFTER_ELECTION: Micros = Micros::from_millis(140);
+/// The first election is among the first records of the journal, unless the visitor has prevented it.
+const SEARCHED_RECORDS_MAX: usize = 400;
 /// Without a write, a follower behind a cut link stays up to date, and takes over when its timer runs out.
 const FIRST_WITH_CUT_LINK: Micros = Micros::from_millis(60);
 /// A write waits until the last news has been told. A follower behind a cut link times out much later.
@@ -73,6 +77,19 @@ pub(super) fn due_in_lab(run: &Run) -> Option<Vec<Action>> {
         false => first(run),
     };
     Some(vec![action?])
+}
+
+/// Returns `true` from shortly before the first write on. The stage has then come to rest when that travels.
+pub(super) fn are_logs_shown(cluster: &Cluster) -> bool {
+    let is_win = |record: &&Record| {
+        matches!(
+            record.what,
+            EventKind::Node(Event::RoleChanged { to: Role::Leader, .. })
+        )
+    };
+    let first_win = || cluster.journal().iter().take(SEARCHED_RECORDS_MAX).find(is_win);
+    cluster.submissions().next().is_some()
+        || first_win().is_some_and(|win| event_time(cluster) >= win.at.plus(LOGS_AFTER_ELECTION))
 }
 
 pub(super) fn has_any_request(run: &Run) -> bool {

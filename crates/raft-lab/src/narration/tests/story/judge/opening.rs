@@ -10,7 +10,7 @@ use raft_sim::{Action, Event, EventKind, NodeId, Observed, Role, SubmissionState
 #[rustfmt::skip]
 pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "First, the nodes elect a leader", |c| c.facts.leaders().is_empty()),
-    (Plain, "Each ring is a timer|A new term has a new color", LEGEND),
+    (Plain, "Each node keeps a log|It lists the writes, in order|Each ring is a timer|A new term has a new color", LEGEND),
     (Plain, "Watch which one runs out first|The first node whose election timer runs out starts an election", |c| c.facts.nodes(|node| c.facts.campaigns(node) || c.facts.leads(node)).is_empty()),
     (Effect, "N asks the others for their votes|N asks for votes", |c| c.facts.is(c.node(0), Role::Candidate)),
     (Plain, "Its timer ran out, so it begins term #", |c| c.subject(|node| timed_out(c, node) && c.facts.term(node) == c.number(0))),
@@ -88,7 +88,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "Click or tap a stopped node to restart it", |c| running(c) < c.facts.0.nodes().into()),
     (Plain, "The client waits", |c| c.facts.0.is_writing()),
     (Plain, "All nodes are followers, and there is no leader yet", |c| c.facts.nodes(|node| !c.facts.is(node, Role::Follower)).is_empty()),
-    (Plain, "The cluster starts with empty logs", |c| c.facts.nodes(|node| c.facts.0.entry(node, raft_sim::Index(1)).is_some()).is_empty()),
+    (Plain, "The cluster starts with empty logs|There are none yet", |c| c.facts.nodes(|node| c.facts.0.entry(node, raft_sim::Index(1)).is_some()).is_empty()),
 ];
 
 /// The number of nodes on this node's side of a split.
