@@ -24,6 +24,7 @@ mod source;
 pub(crate) mod table;
 pub mod thumbnail;
 mod tip;
+pub(crate) mod worn;
 
 use crate::browser;
 use crate::stage::board::geometry::Geometry;
@@ -33,12 +34,14 @@ use crate::stage::board::motion::Slide;
 use crate::stage::board::row::{Change, RowSvg};
 use crate::stage::board::table::{Table, Viewport};
 use crate::stage::board::tip::Tip;
+use crate::stage::board::worn::Worn;
 use crate::stage::scene::Scene;
 use crate::stage::svg::{LastDrawn, add, clear, set, set_flag, set_rect};
 use crate::stage::texts;
 use crate::stage::{browser_now, hues};
 use crate::ui::geometry::Rect;
 use raft_lab::Selection;
+use raft_lab::modes::drawing::ToldEntry;
 use raft_lab::modes::focus::{Focus, Note};
 use raft_lessons::Sign;
 use raft_narration::nouns::Marked;
@@ -62,7 +65,7 @@ pub(crate) struct BoardSvg {
     large_cells: LargeCells,
     source: LastDrawn<TableCacheKey>,
     /// What the caption is about, and which signs it leaves out.
-    subject: LastDrawn<(About, [Marked; 2], [bool; 6])>,
+    subject: LastDrawn<Subject>,
     /// The given logs that are drawn. A fingerprint does not cover them.
     given: Option<given::Table>,
     /// The cell that the Tab key reaches.
@@ -70,6 +73,8 @@ pub(crate) struct BoardSvg {
     /// When the columns last moved to the left, in milliseconds of wall time.
     last_slide: f64,
 }
+
+type Subject = (About, [Marked; 2], Option<ToldEntry>, [bool; 6]);
 
 /// What the table depends on. The last number advances while recent events fade.
 type TableCacheKey = (Fingerprint, EventId, Option<Selection>, Rect, usize, u64);
@@ -142,6 +147,10 @@ impl BoardSvg {
         next.or(Some(rows[row][column]))
     }
 
+    pub(crate) fn worn(&self) -> &[Worn] {
+        &self.table.worn
+    }
+
     /// The append whose previous entry is framed, and that entry.
     pub(crate) fn compared(&self) -> Option<(MessageId, LogId)> {
         self.table.comparison.as_ref()?.append
@@ -174,7 +183,12 @@ impl BoardSvg {
             scene.is_opening,
             wants_large_cells,
         ];
-        let subject = (scene.about.clone(), scene.sentences.clone(), hidden);
+        let subject = (
+            scene.about.clone(),
+            scene.sentences.clone(),
+            scene.told_entry.clone(),
+            hidden,
+        );
         let has_other_subject = self.subject.changes_to(subject);
         if cluster.given() != self.given.as_ref() || !is_same_question || has_other_subject {
             self.given = cluster.given().cloned();

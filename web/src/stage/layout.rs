@@ -5,6 +5,7 @@
 //! with the largest discs and the longest labels, and ends when nothing overlaps.
 
 mod areas;
+mod chips;
 mod corner;
 mod island;
 mod plan;

@@ -7,6 +7,7 @@ mod badge;
 pub mod board;
 mod camera;
 pub mod caption;
+mod chips;
 pub(crate) mod client;
 pub(crate) mod copies;
 mod crowd;
@@ -29,7 +30,9 @@ mod wall;
 
 use crate::i18n;
 use crate::stage::board::BoardSvg;
+use crate::stage::board::worn::Worn;
 use crate::stage::camera::{Camera, View};
+use crate::stage::chips::Chips;
 use crate::stage::client::ClientSvg;
 use crate::stage::island::IslandSvg;
 use crate::stage::layout::{Areas, Frame, Insets, Layout};
@@ -71,6 +74,8 @@ pub struct Stage {
     nodes: SortedMap<NodeId, NodeSvg>,
     links: SortedMap<(NodeId, NodeId), LinkSvg>,
     messages: Messages,
+    chips: Chips,
+    has_chips: LastDrawn<bool>,
     client: ClientSvg,
     second_client: Option<ClientSvg>,
     /// A node next to each client of a split network, as an index from 0.
@@ -135,15 +140,28 @@ impl Stage {
         for svg in [&network_sheet, &board_sheet, &network] {
             set(svg, "role", "none");
         }
-        let [walls, loops, links, quorums, labels, messages, loop_labels, nodes] = [
+        let [
+            walls,
+            loops,
+            chip_targets,
+            links,
+            quorums,
+            labels,
+            messages,
+            loop_labels,
+            nodes,
+            chips,
+        ] = [
             "walls",
             "loops",
+            "chip-targets",
             "links",
             "quorum-layer",
             "labels",
             "messages",
             "labels loop-labels",
             "nodes",
+            "chips",
         ]
         .map(|class| add(&network, "g", class));
         set(&labels, "aria-hidden", "true");
@@ -168,6 +186,8 @@ impl Stage {
             nodes: SortedMap::new(),
             links: SortedMap::new(),
             messages: Messages::new(messages),
+            chips: Chips::new(chips, chip_targets),
+            has_chips: LastDrawn::nothing(),
             client,
             second_client: None,
             client_sides: [None; 2],
@@ -421,6 +441,7 @@ impl Stage {
         }
         self.quorums.forget();
         self.loops.forget();
+        self.chips.forget();
     }
 
     /// Returns true if the stage has shown an election or a commit since the last call. The stage shows these
@@ -453,28 +474,7 @@ impl Stage {
             selection,
             !self.still,
         );
-        for mark in &scene.nodes {
-            if let Some(shapes) = self.nodes.get_mut(&mark.id) {
-                // A lesson about votes shows them even after the election.
-                let vote = mark.vote.filter(|_| {
-                    self.focus.votes
-                        && matches!(mark.fact, Fact::Nothing | Fact::PreVotes(_))
-                        && mark.running == Running::Running
-                });
-                let voted = vote.map(|vote| NodeMark {
-                    fact: Fact::Voted(vote),
-                    ..mark.clone()
-                });
-                shapes.follow(&self.focus, cluster, mark);
-                shapes.mark_as_you(scene.you == Some(mark.id));
-                self.moment |= shapes.paint(
-                    voted.as_ref().unwrap_or(mark),
-                    selection == Some(Selection::Node(mark.id)),
-                    pace == Pace::Slow,
-                );
-                shapes.paint_timer(mark.timer, arcs);
-            }
-        }
+        self.paint_nodes(cluster, scene, selection, arcs);
         let sends = |id| {
             let sends = |mark: &NodeMark| mark.role != Role::Follower && mark.running == Running::Running;
             scene.nodes.iter().any(|mark| mark.id == id && sends(mark))
@@ -512,6 +512,44 @@ impl Stage {
         }
         self.paint_wall(wall);
         self.mark_step(scene);
+    }
+
+    /// Draws the nodes with their chips, and their timers if `arcs` is set. Must follow the board.
+    fn paint_nodes(&mut self, cluster: &Cluster, scene: &Scene, selection: Option<Selection>, arcs: bool) {
+        let worn = self.board.worn();
+        for mark in &scene.nodes {
+            if let Some(shapes) = self.nodes.get_mut(&mark.id) {
+                // A lesson about votes shows them even after the election.
+                let vote = mark.vote.filter(|_| {
+                    self.focus.votes
+                        && matches!(mark.fact, Fact::Nothing | Fact::PreVotes(_))
+                        && mark.running == Running::Running
+                });
+                let voted = vote.map(|vote| NodeMark {
+                    fact: Fact::Voted(vote),
+                    ..mark.clone()
+                });
+                shapes.follow(&self.focus, cluster, mark);
+                shapes.mark_as_you(scene.you == Some(mark.id));
+                shapes.copies = worn
+                    .iter()
+                    .find(|one| one.node == mark.id)
+                    .and_then(|one| one.copies);
+                self.moment |= shapes.paint(
+                    voted.as_ref().unwrap_or(mark),
+                    selection == Some(Selection::Node(mark.id)),
+                    scene.pace == Pace::Slow,
+                );
+                shapes.paint_timer(mark.timer, arcs);
+            }
+        }
+        let nodes = &self.nodes;
+        let has_room = |one: &&Worn| nodes.get(&one.node).is_some_and(|shapes| !shapes.has_ballot());
+        let goal = self.moving.as_ref().map_or(&self.layout, |moving| &moving.to);
+        self.chips.paint(worn.iter().filter(has_room), &self.layout, goal);
+        if self.has_chips.changes_to(!worn.is_empty()) {
+            set_flag(&self.root, "data-worn", !worn.is_empty());
+        }
     }
 
     /// Marks the node or the client of a step, and the line on which its message has come.

@@ -4,7 +4,7 @@ use crate::i18n;
 use crate::stage::badge::badge;
 use crate::stage::board::signs::dots;
 use crate::stage::layout::{LabelDetail, Layout, Position, count_as_f64, crown_scale};
-use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
+use crate::stage::scene::{Fact, Membership, NodeMark, ReplicaCount, Votes, hue};
 use crate::stage::svg::{
     LastDrawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
     visible_label,
@@ -56,7 +56,9 @@ pub(crate) struct NodeSvg {
     aria_label: LastDrawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
     arc: LastDrawn<u32>,
     ticks: LastDrawn<bool>,
-    drawn_votes: LastDrawn<Option<Votes>>,
+    /// The copies that it counts as a leader. They have the dots of a candidate's votes.
+    pub(crate) copies: Option<ReplicaCount>,
+    drawn_votes: LastDrawn<(Option<Votes>, Option<ReplicaCount>)>,
     hue: LastDrawn<u64>,
     fact: LastDrawn<(Fact, u64, Option<DiskFault>)>,
     /// The state at the last paint: true if the node was leader, and its commit index.
@@ -155,6 +157,7 @@ impl NodeSvg {
             aria_label: LastDrawn::nothing(),
             arc: LastDrawn::nothing(),
             ticks: LastDrawn::nothing(),
+            copies: None,
             drawn_votes: LastDrawn::nothing(),
             hue: LastDrawn::nothing(),
             fact: LastDrawn::nothing(),
@@ -316,7 +319,7 @@ impl NodeSvg {
         if self.broken.changes_to(mark.breaks) {
             set_flag(&self.group, "data-breaks", mark.breaks);
         }
-        if self.drawn_votes.changes_to(mark.votes) {
+        if self.drawn_votes.changes_to((mark.votes, self.copies)) {
             self.paint_votes(mark.votes);
         }
         let hue = hue(mark.term);
@@ -420,6 +423,11 @@ impl NodeSvg {
         }
     }
 
+    pub(crate) const fn has_ballot(&self) -> bool {
+        let [_, hides_votes, _] = self.hides;
+        matches!(self.fact.last(), Some((Fact::Voted(_), ..))) && !hides_votes
+    }
+
     fn paint_ballot(&self, fact: Fact) {
         clear(&self.ballot);
         if let Fact::Voted(candidate) = fact {
@@ -475,17 +483,20 @@ impl NodeSvg {
         set(&self.timer, "stroke-dasharray", &text);
     }
 
-    /// Draws a dot for each vote that the candidate needs, filled if the vote was granted.
+    /// Draws a dot for each vote or copy that the node needs, filled if it has that.
     fn paint_votes(&self, votes: Option<Votes>) {
         clear(&self.votes);
-        let Some(Votes { yes, needed, .. }) = votes else {
+        set_flag(&self.votes, "data-copies", self.copies.is_some());
+        let votes = votes.map(|votes| (votes.yes as usize, votes.needed as usize));
+        let Some((filled, needed)) = votes.or(self.copies.map(|copies| (copies.stored, copies.needed)))
+        else {
             return;
         };
-        let step = (self.radius * 0.3).min(self.radius * 1.2 / f64::from(needed.max(1)));
+        let step = (self.radius * 0.3).min(self.radius * 1.2 / count_as_f64(needed.max(1)));
         dots(
             &self.votes,
             Point::new(0.0, self.radius * 0.56),
-            (yes as usize, needed as usize),
+            (filled, needed),
             step,
         );
     }

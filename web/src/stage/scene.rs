@@ -25,6 +25,7 @@ pub use raft_narration::topology::links::{Cut, LinkMark, links};
 pub use raft_narration::topology::membership::{Membership, authority};
 pub(crate) use step::{NOT_IN_FLIGHT, Part};
 
+use raft_lab::modes::drawing::ToldEntry;
 use raft_lab::modes::proof::Answers;
 use raft_narration::nouns::Marked;
 use raft_narration::story::about::About;
@@ -55,6 +56,8 @@ pub struct Scene {
     pub step: Option<Rc<Step>>,
     /// The caption, whose commands decide which keys the state column shows.
     pub sentences: [Marked; 2],
+    /// The entry that a lesson's sentence is about.
+    pub told_entry: Option<ToldEntry>,
     /// True if the copies that would be counted are those of a routine write, and the caption has other news.
     pub hides_count: bool,
     /// True if the board leaves out how a leader finds where two logs differ. No caption of the opening tells that.

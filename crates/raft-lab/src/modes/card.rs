@@ -107,12 +107,12 @@ impl Mode for OpenCard {
         focus
     }
 
-    fn drawing(&self, _: &Parts) -> Drawing {
+    fn drawing(&self, parts: &Parts) -> Drawing {
         Drawing {
             hides_violations: self.has_open_bet(),
             shows_latest_request: true,
             shows_bug: true,
-            ..Drawing::default()
+            ..self.chapter.drawing(parts)
         }
     }
 

@@ -3,6 +3,7 @@
 mod step_pace;
 #[cfg(test)]
 mod step_tests;
+mod subject;
 pub mod tour;
 
 use crate::history::branches::switch::Acted;
@@ -269,6 +270,7 @@ impl Mode for OpenChapter {
     fn drawing(&self, _: &Parts) -> Drawing {
         Drawing {
             shows_latest_request: self.is_built_in(),
+            told_entry: subject::told_entry(&self.guide),
             ..Drawing::default()
         }
     }

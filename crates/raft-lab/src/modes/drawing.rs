@@ -9,6 +9,8 @@ pub struct Drawing {
     pub answers: Answers,
     /// The entry whose loss is being shown.
     pub followed: Option<LogId>,
+    /// The entry that a lesson's sentence is about.
+    pub told_entry: Option<ToldEntry>,
     pub messages: Messages,
     /// The node whose part the user takes.
     pub you: Option<NodeId>,
@@ -20,6 +22,13 @@ pub struct Drawing {
     pub shows_bug: bool,
     /// The real nodes whose state is not known, and for how long.
     pub absent: Vec<(NodeId, AbsenceReason, Micros)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ToldEntry {
+    /// In short notation, such as `x=5`.
+    Command(String),
+    Index(u64),
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -167,9 +167,12 @@ fn candidate(svg: &Element) {
             ..FOLLOWER
         },
     );
-    let count = add(svg, "g", "count");
-    set(&count, "data-hue", "1");
-    signs::dots(&count, Point::new(82.0, 0.0), (2, 3), signs::DOT_SPACING);
+    let leader = NodeMark {
+        role: Role::Leader,
+        votes,
+        ..FOLLOWER
+    };
+    node(svg, 82.0, &leader);
 }
 
 fn states(svg: &Element) {

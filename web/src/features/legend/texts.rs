@@ -55,8 +55,8 @@ pub const SIGNS: [(Text, Text); 14] = [
     (
         Text::new("Dots count towards a majority.", "Punkte zählen die Mehrheit."),
         Text::new(
-            "Votes at a candidate, copies under an entry.",
-            "Stimmen beim Kandidaten, Kopien unter einem Eintrag.",
+            "Votes at a candidate, copies at a leader.",
+            "Stimmen beim Kandidaten, Kopien beim Leader.",
         ),
     ),
     (

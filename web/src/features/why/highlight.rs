@@ -53,12 +53,10 @@ fn selectors(highlights: &Highlights) -> String {
             .iter()
             .map(|event| format!("li[data-event=\"{}\"]", event.0)),
     );
-    found.extend(
-        highlights
-            .entries
-            .iter()
-            .map(|(node, index)| format!("[data-log=\"{}\"] [data-index=\"{}\"]", letter(*node), index.0)),
-    );
+    found.extend(highlights.entries.iter().map(|(node, Index(index))| {
+        let node = letter(*node);
+        format!("[data-log='{node}'] [data-index='{index}'], [data-chip='{node}'][data-column='{index}']")
+    }));
     found.join(",")
 }
 
@@ -77,7 +75,8 @@ pub(super) fn hovered(element: &Element) -> Option<HoverTarget> {
     if let Some(event) = named("data-event") {
         return event.parse().ok().map(|event| HoverTarget::Event(EventId(event)));
     }
-    if let (Some(name), Some(index)) = (named("data-log"), named("data-index")) {
+    let cell = named("data-log").zip(named("data-index"));
+    if let Some((name, index)) = cell.or_else(|| named("data-chip").zip(named("data-column"))) {
         return Some(HoverTarget::Entry(
             pointer::node(&name)?,
             Index(index.parse().ok()?),

@@ -4,6 +4,7 @@ use crate::stage::board::events::{self, Comparison};
 use crate::stage::board::lag;
 use crate::stage::copies;
 use crate::stage::scene::Scene;
+use raft_lab::modes::drawing::ToldEntry;
 use raft_lab::modes::focus::Focus;
 use raft_narration::nouns::{Marked, Noun};
 use raft_narration::story::entry::short_content;
@@ -88,7 +89,14 @@ impl Sight {
 fn named(cluster: &Cluster, scene: &Scene) -> Vec<(u64, Option<String>)> {
     let mut named = Vec::new();
     let pieces = scene.sentences.iter().flat_map(Marked::pieces);
-    for (text, _) in pieces.filter(|(_, noun)| *noun == Some(Noun::Command) && !scene.about.is_before_entry) {
+    let commands = pieces.filter(|(_, noun)| *noun == Some(Noun::Command) && !scene.about.is_before_entry);
+    let mut commands = Vec::from_iter(commands.map(|(text, _)| text));
+    match &scene.told_entry {
+        Some(ToldEntry::Command(text)) => commands.push(text),
+        Some(ToldEntry::Index(index)) => named.push((*index, None)),
+        None => {}
+    }
+    for text in commands {
         let copies = copies::of_command(cluster, text, &scene.about);
         let entry = copies.iter().map(|(_, entry)| entry).max_by_key(|entry| entry.id);
         named.extend(entry.map(|entry| (entry.id.index.0, Some(short_content(entry)))));

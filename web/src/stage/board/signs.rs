@@ -126,7 +126,8 @@ impl CellSvg {
         set_flag(&self.group, "data-followed", cell.mark == Some(Mark::Followed));
     }
 
-    pub(crate) fn draw(&self, cell: &Cell, rect: Rect) {
+    /// Draws everything but the texts.
+    fn draw_body(&self, cell: &Cell, rect: Rect) {
         let group = &self.group;
         self.set_status(cell);
         set(group, "data-hue", &hue(cell.term).to_string());
@@ -158,6 +159,11 @@ impl CellSvg {
                 Point::new(inner.right, inner.top),
             );
         }
+    }
+
+    pub(crate) fn draw(&self, cell: &Cell, rect: Rect) {
+        self.draw_body(cell, rect);
+        let group = &self.group;
         let font = (rect.height() * 0.85).min(12.0);
         let room = rect.width() - 2.0;
         match (&cell.content, cell.kind) {
@@ -185,6 +191,21 @@ impl CellSvg {
             _ if rect.height() >= TWO_LINES_MIN_HEIGHT => self.write_two_lines(cell, rect),
             _ => self.write_one_line(cell, rect),
         }
+    }
+
+    /// Draws the cell as a chip, which has either its words or its term.
+    pub(crate) fn draw_small(&self, cell: &Cell, rect: Rect, has_words: bool) {
+        self.draw_body(cell, rect);
+        let term = cell.term.to_string();
+        let has_words = has_words && cell.kind == Kind::Words && !cell.text.is_empty();
+        let size = ((rect.height() * 0.75).min(13.0), rect.width() - 5.0);
+        add_fitted_text(
+            &self.group,
+            "entry-text",
+            rect.centre(),
+            size,
+            if has_words { &cell.text } else { &term },
+        );
     }
 
     /// Moves a tile that has only its term sideways. A transform would cost time in every frame.

@@ -26,7 +26,7 @@ pub(super) struct Source<'a> {
     lost: Vec<(NodeId, u64, LostEntry)>,
     doomed: Vec<LogId>,
     /// False if a rule is off or edited. A second copy of a command may then run again, and logs need not match.
-    is_correct: bool,
+    pub(super) is_correct: bool,
     /// True if entries hover until they are on disk.
     disks: bool,
     /// True in a lesson that has room for words in each entry, all of the same generous width.

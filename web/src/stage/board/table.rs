@@ -8,6 +8,7 @@ use crate::stage::board::lag;
 use crate::stage::board::progress::ProgressSigns;
 use crate::stage::board::sight::Sight;
 use crate::stage::board::source::Source;
+use crate::stage::board::worn::{self, Worn};
 use crate::stage::hues::HUE_COUNT;
 use crate::stage::scene::{Membership, Scene};
 use raft_lab::modes::focus::Focus;
@@ -43,7 +44,9 @@ pub(crate) struct Table {
     /// The rows, grouped by island.
     pub(crate) rows: Vec<Row>,
     pub(crate) comparison: Option<Comparison>,
+    /// `None` if the dots in a leader say the same.
     pub(crate) count: Option<KnownCopies>,
+    pub(crate) worn: Vec<Worn>,
     /// True if entries hover until they are on disk.
     pub(crate) disks: bool,
     /// The signs that a lesson has not named yet.
@@ -257,7 +260,7 @@ impl Table {
             (columns.iter()).any(|column| column.is_folded() && column.indices.contains(index))
         };
         let comparison = comparison.filter(|compared| !is_free || !compared.cells.iter().any(is_folded));
-        Self {
+        let table = Self {
             columns,
             widths,
             longest,
@@ -269,6 +272,7 @@ impl Table {
             rows,
             comparison,
             count: (count.flatten()).filter(|_| scene.followed.is_none() && !scene.hides_count),
+            worn: Vec::new(),
             disks,
             hidden: focus.hidden.clone(),
             progress_signs: match is_free && viewport.node.is_none() {
@@ -278,7 +282,22 @@ impl Table {
             has_only_terms,
             answers: scene.answers.clone(),
             followed: scene.followed,
-        }
+        };
+        // A value has the place of the dots.
+        table.with_worn(
+            cluster,
+            source.is_correct && !focus.hides(Sign::Counts) && !focus.values,
+        )
+    }
+
+    fn with_worn(mut self, cluster: &Cluster, counts: bool) -> Self {
+        self.worn = worn::of(cluster, &self, counts);
+        let mut in_leaders = self
+            .worn
+            .iter()
+            .filter_map(|worn| Some((worn.copies?.entry, worn.cell.term)));
+        (self.count).take_if(|count| in_leaders.any(|counted| counted == (count.counted.entry, count.term)));
+        self
     }
 
     /// The columns without those for future entries.

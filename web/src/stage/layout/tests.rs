@@ -219,3 +219,29 @@ fn line_of_the_client_goes_around_the_other_nodes() {
         }
     }
 }
+
+#[test]
+fn chips_cover_nothing_and_have_their_words_where_five_nodes_have_room() {
+    let size = Size::new(42.0, 18.0);
+    let splits = [vec![], vec![vec![0, 1], vec![2, 3, 4]]];
+    for window in [LAB, LOW_LAB, TOUR, TABLET, PHONE, SMALL_PHONE, EMBED] {
+        for (count, groups) in (1..=11).map(|count| (count, &splits[0])).chain([(5, &splits[1])]) {
+            let layout = layout(count, window, groups);
+            let chips = layout.chips(size, &[]);
+            let place = format!("{count} nodes in {window:?}, {groups:?}");
+            assert_eq!(chips.len(), count);
+            for (node, chip) in chips.iter().enumerate() {
+                let others = layout.signs().into_iter().chain(chips[..node].iter().copied());
+                assert_eq!(
+                    others.filter(|other| other.overlaps(*chip)).count(),
+                    0,
+                    "{node} of {place}"
+                );
+                let distance = chip.distance(layout.nodes[node].centre) / layout.radius;
+                assert!((0.55..1.15).contains(&distance), "{node} of {place}: {distance}");
+                let has_room = count <= 5 && [LAB, TOUR, PHONE].contains(&window);
+                assert!(!has_room || chip.width() > 41.0, "{node} of {place}");
+            }
+        }
+    }
+}

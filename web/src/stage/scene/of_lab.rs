@@ -45,6 +45,7 @@ impl Scene {
         let mut scene = Self::of_run(lab, lab.run(), motion);
         let drawing = lab.drawing();
         (scene.answers, scene.followed, scene.you) = (drawing.answers, drawing.followed, drawing.you);
+        scene.told_entry = drawing.told_entry;
         scene.is_lesson = lab.is_in_chapter();
         scene.is_opening = lab.is_in_opening();
         // The opening shows only what a client still waits for, and the lab begins with the same picture.

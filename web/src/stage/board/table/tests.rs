@@ -5,6 +5,7 @@ mod opening;
 mod terms;
 mod tiles;
 mod traffic;
+mod worn;
 
 use super::*;
 use crate::stage::board::cell::Status;
