@@ -361,6 +361,22 @@ fn submitted_once() -> Recording {
     })
 }
 
+fn pinned() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let node = then(1_500, vec![]).leader().expect("a leader");
+        let submit_to = |command: &str| Action::SubmitTo {
+            node,
+            command: command.to_owned(),
+        };
+        let groups = vec![vec![node]];
+        then(300, submit_all(node, &["set k 0"]));
+        then(1_500, vec![Action::Partition { groups }, submit_to("set k 1")]);
+        then(1_000, vec![Action::MendAll]);
+        then(100, vec![Action::Stop { node }, submit_to("set k 2")]);
+        then(1_000, vec![Action::Restart { node }]);
+    })
+}
+
 fn enqueued() -> Recording {
     played(Settings::default().for_traffic(), 0x2a, |then| {
         let node = then(1_500, vec![]).leader().expect("a leader");
@@ -532,6 +548,12 @@ fn new_links() -> Vec<NewLink> {
             "submitted-once",
             "a second client's only write is replaced when a split heals",
             submitted_once(),
+            None,
+        ),
+        (
+            "pinned",
+            "one write for a chosen node is replaced, and another gets no answer",
+            pinned(),
             None,
         ),
         (

@@ -109,7 +109,7 @@ impl Kind {
             | Action::Suspend { .. }
             | Action::Unsuspend { .. } => Self::Pause,
             Action::TimeOut { .. } | Action::ForgetLeader { .. } => Self::TimeOut,
-            Action::Submit { .. } | Action::Enqueue { .. } => Self::Submit,
+            Action::Submit { .. } | Action::SubmitTo { .. } | Action::Enqueue { .. } => Self::Submit,
             Action::AddNode
             | Action::ChangeMembers { .. }
             | Action::ChangeMembersChecked { .. }

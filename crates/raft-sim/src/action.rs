@@ -325,7 +325,8 @@ pub enum Action {
         command: String,
     },
     /// Let the client send a request to the leader once its earlier ones have their answers, so that they take effect in
-    /// order. It does not wait for routine writes, or for a second client. If it need not wait, the journal has a `Submit`.
+    /// order. It does not wait for routine writes, pinned requests or a second client. If it need not wait, the journal has a
+    /// `Submit`.
     Enqueue {
         /// The request as typed, such as `add x 2`.
         command: String,
@@ -335,6 +336,15 @@ pub enum Action {
         /// The time from an answer to the next write.
         pause: Micros,
     },
+    /// Like [`Action::Submit`], but the request is *pinned*: it goes to another node only after a refusal, and never after a
+    /// timeout. So it can be lost. No other request waits for it. If no answer follows a heal or a restart within two
+    /// election timeouts, its outcome is unknown.
+    SubmitTo {
+        /// The first node that is asked.
+        node: NodeId,
+        /// The request as typed, such as `set k 1`.
+        command: String,
+    },
 }
 
 impl Action {
@@ -343,9 +353,10 @@ impl Action {
     #[allow(clippy::wildcard_enum_match_arm, reason = "few actions are requests")]
     pub fn request(&self) -> Option<&str> {
         match self {
-            Self::Submit { command, .. } | Self::SubmitOnce { command, .. } | Self::Enqueue { command } => {
-                Some(command)
-            }
+            Self::Submit { command, .. }
+            | Self::SubmitOnce { command, .. }
+            | Self::SubmitTo { command, .. }
+            | Self::Enqueue { command } => Some(command),
             _ => None,
         }
     }

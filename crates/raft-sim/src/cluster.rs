@@ -57,6 +57,8 @@ pub(crate) enum ScheduledEvent {
     Timer(NodeId),
     /// The client's timeout for a submission expires.
     ClientTimer(SubmissionId),
+    /// The client has waited long enough for the answer to a pinned request. The event is that of the heal or restart.
+    AnswerDue(SubmissionId, EventId),
     /// A node's own snapshot has been written to its disk.
     SnapshotSaved(NodeId),
     /// A chunk of a snapshot was not confirmed in time. The fields are its sender and receiver.
@@ -263,6 +265,7 @@ impl Cluster {
             ScheduledEvent::Flush(node) => self.flush(node),
             ScheduledEvent::Timer(node) => self.timer(node),
             ScheduledEvent::ClientTimer(submission) => self.client_timer(submission),
+            ScheduledEvent::AnswerDue(submission, event) => self.answer_due(submission, event),
             ScheduledEvent::SnapshotSaved(node) => self.snapshot_saved(node),
             ScheduledEvent::ChunkTimer(node, to) => self.chunk_timer(node, to),
             ScheduledEvent::Load(node, load) => self.loaded(node, load),

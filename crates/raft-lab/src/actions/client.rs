@@ -11,21 +11,21 @@ use raft_sim::Action;
 
 /// Sends a typed command. Returns `false` if it is refused; a notice then gives the reason.
 ///
-/// One for the leader waits for the answers to earlier ones. One for a chosen node goes at once, and so do those of a
-/// lesson, which may need several at a time.
+/// One for the leader waits for the answers to earlier ones. One for a chosen node goes at once, and is not retried after
+/// a timeout. Those of a lesson go at once too, since it may need several at a time.
 pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
     let cluster = lab.cluster();
     let command = command.to_owned();
+    let is_free = !lab.is_in_lesson() && !cluster.is_real();
     // A client that never retries may never get the earlier answer.
-    let keeps_order = to == Recipient::Leader
-        && !lab.is_in_lesson()
-        && !cluster.is_real()
-        && cluster.settings().client.retry_after.is_some();
-    let action = if keeps_order {
-        Action::Enqueue { command }
-    } else {
-        let node = to.node(cluster);
-        Action::Submit { node, command }
+    let retries = cluster.settings().client.retry_after.is_some();
+    let action = match to {
+        Recipient::Leader if is_free && retries => Action::Enqueue { command },
+        Recipient::Node(node) if is_free => Action::SubmitTo { node, command },
+        _ => {
+            let node = to.node(cluster);
+            Action::Submit { node, command }
+        }
     };
     lab.act(action)
 }

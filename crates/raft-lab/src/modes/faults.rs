@@ -133,7 +133,10 @@ impl Patience {
     pub(super) fn is_over(self, run: &Run) -> bool {
         let (cluster, now) = (run.cluster(), event_time(run.cluster()));
         let is_change = |done: &&Stamped| match done.action {
-            Action::Submit { .. } | Action::Enqueue { .. } | Action::Configure { .. } => false,
+            Action::Submit { .. }
+            | Action::SubmitTo { .. }
+            | Action::Enqueue { .. }
+            | Action::Configure { .. } => false,
             Action::CutBoth { .. } => has_cut_leader(done, run),
             _ => !starts_writing(&done.action),
         };

@@ -97,6 +97,7 @@ action_kinds! {
     SubmitOnce { node: node, command: command },
     Enqueue { command: command },
     MeasureWrites { pause: pause },
+    SubmitTo { node: node, command: command },
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

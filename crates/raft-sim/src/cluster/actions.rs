@@ -29,6 +29,7 @@ impl Cluster {
         if action.request().is_none() {
             self.traffic.disturb();
         }
+        self.set_deadlines_after(&action, event);
         match action {
             Action::Stop { node } => self.stop(node, causes),
             Action::Restart { node } => self.start(node, causes),
@@ -73,6 +74,12 @@ impl Cluster {
                 if let Ok(ask) = ClientRequest::parse(&command) {
                     self.traffic.note_typed(&ask);
                     self.submit_once(ask, node, event);
+                }
+            }
+            Action::SubmitTo { node, command } => {
+                if let Ok(ask) = ClientRequest::parse(&command) {
+                    self.traffic.note_typed(&ask);
+                    self.submit_pinned(ask, node, causes);
                 }
             }
             Action::Enqueue { command } => {

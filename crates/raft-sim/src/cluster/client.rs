@@ -6,6 +6,7 @@
 //! it as never applied only after all attempts have failed.
 
 mod answers;
+mod pinned;
 mod queue;
 mod requests;
 
@@ -47,6 +48,10 @@ pub(crate) struct Submission {
     pub(crate) open: SortedSet<u32>,
     /// Session of the command, and its number in that session.
     pub(crate) session_serial: Option<(ClientId, Serial)>,
+    /// `true` for the request of a [`SubmitTo`](crate::Action::SubmitTo).
+    is_pinned: bool,
+    /// Key of the event at which the client gives up a pinned request.
+    deadline: Option<super::QueueKey>,
 }
 
 impl Submission {
@@ -62,6 +67,8 @@ struct Session {
     next: Serial,
     /// Numbers of the unanswered commands.
     open: SortedSet<Serial>,
+    /// The same for pinned commands. These may never get an answer, so a number is dropped when it leaves the window.
+    pinned: SortedSet<Serial>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -82,6 +89,37 @@ impl Session {
         self.open
             .first()
             .is_none_or(|first| self.next.0 - first.0 < SESSION_SERIAL_WINDOW)
+    }
+
+    fn take_serial(&mut self, is_pinned: bool) -> Serial {
+        let serial = self.next;
+        self.next = serial.next();
+        if let Some(&oldest) = self.pinned.first()
+            && serial.0 - oldest.0 >= SESSION_SERIAL_WINDOW
+        {
+            self.pinned.remove(&oldest);
+        }
+        let numbers = if is_pinned {
+            &mut self.pinned
+        } else {
+            &mut self.open
+        };
+        numbers.insert(serial);
+        serial
+    }
+
+    fn release(&mut self, serial: Serial) {
+        self.open.remove(&serial);
+        self.pinned.remove(&serial);
+    }
+
+    fn first_unanswered(&self) -> Option<Serial> {
+        self.open
+            .first()
+            .into_iter()
+            .chain(self.pinned.first())
+            .min()
+            .copied()
     }
 }
 
@@ -114,6 +152,8 @@ impl Client {
             retry_causes: Causes::NONE,
             open: SortedSet::new(),
             session_serial: None,
+            is_pinned: false,
+            deadline: None,
         };
         self.submissions.insert(id, submission);
         while self.settled > SETTLED_SUBMISSIONS_MAX {
@@ -185,6 +225,7 @@ impl Client {
             client,
             next: Serial(1),
             open: SortedSet::new(),
+            pinned: SortedSet::new(),
         });
     }
 
@@ -207,30 +248,30 @@ impl Client {
     /// Encodes a submission as a log entry; `None` for a read. A command gets its number in the session at
     /// the first attempt, and retries use the same number.
     pub(crate) fn entry(&mut self, id: SubmissionId) -> Option<Vec<u8>> {
+        // All earlier attempts of a pinned command were refused, so it can take a new number.
+        let needs_new_serial = !self.rules.client_keeps_its_number || self.has_lost_its_serial(id);
         let submission = self.submissions.get_mut(&id)?;
         let command = match &submission.ask {
             ClientRequest::Get { .. } => return None,
             ClientRequest::Register => return Some(Request::Register.encode()),
             ClientRequest::Command(command) => command.encode(),
         };
-        if !self.rules.client_keeps_its_number
+        if needs_new_serial
             && let Some((client, serial)) = submission.session_serial.take()
             && let Some(session) = self.session.as_mut().filter(|session| session.client == client)
         {
-            session.open.remove(&serial);
+            session.release(serial);
         }
         if submission.session_serial.is_none()
             && let Some(session) = &mut self.session
         {
-            submission.session_serial = Some((session.client, session.next));
-            session.open.insert(session.next);
-            session.next = session.next.next();
+            submission.session_serial = Some((session.client, session.take_serial(submission.is_pinned)));
         }
         let Some((client, serial)) = submission.session_serial else {
             return Some(command);
         };
         let present = self.session.as_ref().filter(|session| session.client == client);
-        let first_open = present.and_then(|session| session.open.first().copied());
+        let first_open = present.and_then(Session::first_unanswered);
         let acknowledged = first_open.unwrap_or(serial).min(serial);
         let request = Request::Command {
             client,
@@ -239,6 +280,18 @@ impl Client {
             command: &command,
         };
         Some(request.encode())
+    }
+
+    /// Returns `true` if a pinned command has waited for so long that the session would skip it.
+    fn has_lost_its_serial(&self, id: SubmissionId) -> bool {
+        let pinned = self
+            .submissions
+            .get(&id)
+            .filter(|submission| submission.is_pinned);
+        let numbered = pinned.and_then(|submission| submission.session_serial);
+        (numbered.zip(self.session.as_ref())).is_some_and(|((client, serial), session)| {
+            session.client == client && !session.pinned.contains(&serial)
+        })
     }
 
     /// Counts a settled submission, and makes room for the next command in its session.
@@ -256,7 +309,7 @@ impl Client {
         if let (Some((client, serial)), Some(session)) = (session_serial, &mut self.session)
             && session.client == client
         {
-            session.open.remove(&serial);
+            session.release(serial);
         }
     }
 

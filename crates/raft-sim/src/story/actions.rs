@@ -65,7 +65,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
                 link_settings(language, settings)
             ),
         ),
-        Action::Submit { node, command: text } => (
+        Action::Submit { node, command: text } | Action::SubmitTo { node, command: text } => (
             command(text),
             say!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
         ),

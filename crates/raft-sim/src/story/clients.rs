@@ -358,8 +358,8 @@ fn response_without_result(language: Language, what: &EventKind) -> Description 
             "kann nicht herausfinden, was mit seinem Befehl passiert ist",
         )
         .because(word(
-            "the node that answered does not know whether the command was applied",
-            "der Knoten, der geantwortet hat, weiß nicht, ob der Befehl angewendet wurde",
+            "no node has told it whether the command was applied",
+            "kein Knoten hat ihm gesagt, ob der Befehl angewendet wurde",
         )),
     }
 }

@@ -42,12 +42,14 @@ pub const AUTO_SPEED: Text = Text::new("reading pace", "Lesetempo");
 /// The label below the mark of an action: a command or `split`. Other actions have no label.
 pub fn mark(action: &Action) -> String {
     match action {
-        Action::Submit { command, .. } | Action::Enqueue { command } => match ClientRequest::parse(command) {
-            Ok(ClientRequest::Command(command)) => {
-                shortened(&short(&EntryText::Command(command)), COMMAND_CHARS_MAX)
+        Action::Submit { command, .. } | Action::SubmitTo { command, .. } | Action::Enqueue { command } => {
+            match ClientRequest::parse(command) {
+                Ok(ClientRequest::Command(command)) => {
+                    shortened(&short(&EntryText::Command(command)), COMMAND_CHARS_MAX)
+                }
+                _ => shortened(command, COMMAND_CHARS_MAX),
             }
-            _ => shortened(command, COMMAND_CHARS_MAX),
-        },
+        }
         Action::Partition { .. } => SPLIT.to_owned(),
         _ => String::new(),
     }

@@ -108,7 +108,7 @@ fn is_all_told(run: &Run) -> bool {
 fn told_at(run: &Run) -> Instant {
     let cluster = run.cluster();
     let acted = (past_actions(run).last())
-        .filter(|last| !matches!(last.action, Action::Submit { .. }))
+        .filter(|last| !matches!(last.action, Action::Submit { .. } | Action::SubmitTo { .. }))
         .map(|last| last.stamp.at.plus(NEWS_STANDS));
     let elected = elected_at(run).map(|at| at.plus(NEWS_STANDS));
     let confirmed = writes::named(cluster).filter_map(|write| writes::done_at(&write));

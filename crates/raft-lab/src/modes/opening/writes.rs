@@ -235,7 +235,8 @@ pub(super) const fn done_at(write: &SubmissionView) -> Option<Instant> {
     }
 }
 
-/// Returns `true` if the first client waits for a write that is not routine.
+/// Returns `true` if the first client waits for a write that is not routine. A pinned one may never get an answer.
 pub(super) fn is_waiting(cluster: &Cluster) -> bool {
-    named(cluster).any(|write| !write.state.is_settled() && Some(write.id) != cluster.second_client())
+    let mut open = named(cluster).filter(|write| !write.state.is_settled());
+    open.any(|write| Some(write.id) != cluster.second_client() && !cluster.is_pinned(write.id))
 }

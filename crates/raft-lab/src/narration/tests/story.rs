@@ -5,6 +5,7 @@ mod disks;
 pub(super) mod figure_2;
 pub(crate) mod judge;
 mod outages;
+mod typed;
 
 use crate::narration::tests::preset_named;
 use raft_narration::conditions::forced_election;

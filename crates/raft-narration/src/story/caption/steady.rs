@@ -7,6 +7,7 @@ use crate::story::deviates;
 use crate::story::entry::{is_bookkeeping, short_content};
 use crate::story::texts::{IS_IGNORED, link_is_cut};
 use crate::topology::disks::DiskFault;
+use crate::topology::islands::groups;
 use crate::topology::reach::Reach;
 use raft_sim::{Cluster, EntryText, EntryView, Index, Micros, NodeId, Observed, Role};
 
@@ -113,13 +114,31 @@ fn several_leaders(cluster: &Cluster, leader: NodeId, older: &[NodeId]) -> Optio
         .filter_map(|node| Some(cluster.node(*node)?.status.commit));
     Some(Caption {
         says: texts::several_leaders(older.len() + 1, leader),
-        why: texts::cannot_commit(older, name.as_deref()),
+        why: match (older, &doomed, &name) {
+            ([node], Some(write), Some(name)) if is_retried_across_split(cluster, *node, write) => {
+                texts::retried_across_split(*node, name)
+            }
+            _ => texts::cannot_commit(older, name.as_deref()),
+        },
         about: About {
             copy_term: doomed.map(|write| write.id.term),
             ..About::entries_from(commits.min().map(|commit| Index(commit.0 + 1)))
         },
         ..Caption::default()
     })
+}
+
+/// Returns `true` if the client has turned from this leader to another side with a typed write.
+fn is_retried_across_split(cluster: &Cluster, leader: NodeId, write: &EntryView) -> bool {
+    let reach = Reach::of(cluster);
+    let sides = groups(cluster.node_ids(), |a, b| {
+        !reach.hears(a, b) && !reach.hears(b, a)
+    });
+    let is_across = |node| !(sides.iter()).any(|side| side.contains(&leader) && side.contains(&node));
+    let text = write.text.to_string();
+    let mut retried = (cluster.submissions())
+        .filter(|one| one.attempts > 1 && !cluster.is_routine(one.id) && !cluster.is_pinned(one.id));
+    retried.any(|one| is_across(one.node) && one.command.to_string() == text)
 }
 
 /// Returns the last write in a replaced leader's log of which no leader has committed a copy from that log.

@@ -82,6 +82,13 @@ pub(super) fn cannot_commit(older: &[NodeId], write: Option<&str>) -> String {
         ),
     }
 }
+pub(super) fn retried_across_split(leader: NodeId, write: &str) -> String {
+    let leader = node_name(leader);
+    say!(
+        "{leader} has no majority, so the client has sent {write} across the split.",
+        "{leader} hat keine Mehrheit, also hat der Client {write} auf die andere Seite geschickt."
+    )
+}
 pub fn cut(a: NodeId, b: NodeId) -> String {
     let (a, b) = (raft_sim::node_name(a), raft_sim::node_name(b));
     say!("Cut {a}\u{2013}{b}", "{a}\u{2013}{b} trennen")

@@ -30,8 +30,7 @@ pub(super) struct Command {
     /// The short form that the stage shows: "x=5", "x+2".
     name: String,
     reads: bool,
-    /// True if a second client has sent it, on the small side of a split.
-    is_second: bool,
+    sender: Sender,
     /// The index of its latest entry.
     index: Option<Index>,
     /// The node to which the client last sent the request.
@@ -47,12 +46,21 @@ pub(super) struct Command {
     /// The term of the command's log entry, if another entry has replaced that entry. The command is not
     /// finished, because the client may retry.
     lost: Option<Term>,
-    /// True if a real node does not know whether the command was applied. The command is not finished, because
-    /// the client may retry.
+    /// True if the client does not know whether the command was applied. The command is not finished, because
+    /// a real client may retry, and the entry of a pinned one is still in a log.
     is_outcome_unknown: bool,
     /// True if the client was told that the command succeeded. Before the commit, only a faulty node does that.
     is_acknowledged: bool,
     end: Option<End>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Sender {
+    Client,
+    /// The client, which does not retry this request after a timeout.
+    PinnedClient,
+    /// The client on the small side of a split.
+    SecondClient,
 }
 
 /// The response of a node that refuses or forwards the request.
@@ -102,7 +110,11 @@ impl Command {
     /// Returns the request that a user's action submits, if it submits one. `event` is the event of the action.
     pub(super) fn submitted(action: &Action, event: EventId) -> Option<Self> {
         match action {
-            Action::Submit { node, command } => Some(Self {
+            Action::Submit { node, command } | Action::SubmitTo { node, command } => Some(Self {
+                sender: match action {
+                    Action::SubmitTo { .. } => Sender::PinnedClient,
+                    _ => Sender::Client,
+                },
                 asked: Some(event),
                 last_hop_event: Some(event),
                 ..Self::new(command, *node)
@@ -124,7 +136,10 @@ impl Command {
             return None;
         };
         let asked = Self {
-            is_second: *why == AskReason::SecondClient,
+            sender: match why {
+                AskReason::SecondClient => Sender::SecondClient,
+                _ => Sender::Client,
+            },
             submission: Some(*submission),
             ..Self::new(command, *node)
         };
@@ -143,7 +158,7 @@ impl Command {
                 .map_or_else(|| written.trim().to_owned(), ToString::to_string),
             name: texts::command(ask.as_ref(), written),
             reads: matches!(ask, Some(ClientRequest::Get { .. })),
-            is_second: false,
+            sender: Sender::Client,
             index: None,
             node,
             again: None,
@@ -156,6 +171,10 @@ impl Command {
             is_acknowledged: false,
             end: None,
         }
+    }
+
+    fn is_second(&self) -> bool {
+        self.sender == Sender::SecondClient
     }
 
     pub(super) const fn is_over(&self) -> bool {
@@ -340,10 +359,15 @@ impl Command {
             }
             EventKind::Answered { .. } => self.is_acknowledged = true,
             EventKind::Unknown { .. } => {
-                // The story knows more than a second client that gives up.
-                if let Some(term) = self.lost.filter(|_| self.is_second) {
+                // The story knows more than a client that gives up.
+                if let Some(term) = self.lost.filter(|_| self.sender != Sender::Client) {
                     self.end = Some(End::Lost { term });
                     return Effect::StaysInPlace;
+                }
+                // Its entry can still be committed or replaced.
+                if self.sender == Sender::PinnedClient && !self.entries.is_empty() {
+                    self.is_outcome_unknown = true;
+                    return Effect::MovesToTop;
                 }
                 self.end = Some(End::Unknown);
             }
@@ -381,7 +405,7 @@ impl Command {
                 Effect::MovesToTop
             }
             // The new leader and its own write are the news of a split.
-            _ if self.is_second => Effect::StaysInPlace,
+            _ if self.is_second() => Effect::StaysInPlace,
             _ if !was_replaced && self.entries.iter().all(|entry| entry.replaced) => Effect::MovesToTop,
             _ => Effect::StaysInPlace,
         }
@@ -406,13 +430,16 @@ impl Command {
         if let Some(term) = self.lost {
             return self.ended(&End::Lost { term }, network);
         }
+        if self.is_outcome_unknown && self.sender == Sender::PinnedClient {
+            return self.ended(&End::Unknown, network);
+        }
         if self.is_outcome_unknown {
             return LineContent {
                 why: texts::NO_OUTCOME.into(),
                 ..self.ended(&End::Unknown, network)
             };
         }
-        if self.is_second
+        if self.is_second()
             && !self.is_acknowledged
             && network.leads(self.node).is_some()
             && network.runs(self.node)
@@ -462,7 +489,7 @@ impl Command {
             End::Lost { term } => LineContent {
                 says: texts::LOST.into(),
                 fact: (!self.is_acknowledged).then_some(Fact::NeverCommitted),
-                why: match (self.is_acknowledged, self.is_second) {
+                why: match (self.is_acknowledged, self.is_second()) {
                     (true, _) => texts::LOST_DESPITE_ANSWER.into(),
                     (false, true) => texts::nobody_was_promised(&self.name),
                     (false, false) => texts::NEVER_COMMITTED.into(),
@@ -471,10 +498,16 @@ impl Command {
                 state: State::Bad,
                 ..content
             },
-            End::Unknown if self.is_second => LineContent {
+            End::Unknown if self.is_second() => LineContent {
                 subject: texts::THE_SECOND_CLIENT.into(),
                 says: texts::gives_up(&self.name),
                 why: texts::NOT_CONFIRMED.into(),
+                ..content
+            },
+            End::Unknown if self.sender == Sender::PinnedClient => LineContent {
+                subject: CLIENT.into(),
+                says: texts::gives_up(&self.name),
+                why: texts::OUTCOME_NOT_TOLD.into(),
                 ..content
             },
             End::Unknown => LineContent {
@@ -504,7 +537,9 @@ impl Command {
     /// Describes a request that has not reached a leader yet.
     fn in_flight_content(&self, network: &Network) -> LineContent {
         let (node, runs) = (self.node, network.runs(self.node));
+        let is_stuck = !runs && self.sender == Sender::PinnedClient;
         let why = match (self.answer, self.again) {
+            _ if is_stuck => format!("{}. {}", texts::does_not_run(node), texts::ASKS_NO_OTHER),
             _ if !runs => texts::does_not_run(node),
             _ if self.asked_leader.contains(&node) => texts::asks_leader(node, !network.reads_skip_apply),
             (Some(Response::Forwarded { from, to }), _) => texts::forwards(from, to),
@@ -523,7 +558,7 @@ impl Command {
             },
         };
         LineContent {
-            subject: if self.is_second {
+            subject: if self.is_second() {
                 texts::SECOND_CLIENT
             } else {
                 CLIENT
@@ -535,8 +570,8 @@ impl Command {
                 texts::sends(&self.name, node)
             },
             why,
-            state: State::InProgress,
-            fact: self.is_second.then_some(Fact::SecondWrite),
+            state: if is_stuck { State::Stuck } else { State::InProgress },
+            fact: self.is_second().then_some(Fact::SecondWrite),
             ..LineContent::default()
         }
     }

@@ -19,6 +19,13 @@ const RETRY_IN_FLIGHT: Micros = Micros::from_millis(100);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Retries(SortedMap<SubmissionId, Attempts>);
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Retry {
+    Ordinary,
+    /// The client has turned to another side of a split.
+    AcrossSplit,
+}
+
 #[derive(Clone, Debug)]
 struct Attempts {
     /// The short form: "x+1".
@@ -32,7 +39,7 @@ struct Attempts {
     /// Its uncommitted entries, each with the event that appended it.
     pending: Vec<(EventId, Entry)>,
     committed: Vec<Index>,
-    is_retried: bool,
+    told_retry: Option<Retry>,
     /// True if the retry is the last that the story has said about the command.
     is_in_doubt: bool,
     is_answered: bool,
@@ -58,7 +65,7 @@ impl Retries {
         self.begin(record);
         self.0.retain(|submission, attempts| {
             let content = attempts
-                .track_exchange(*submission, record)
+                .track_exchange(*submission, record, network)
                 .map(|content| (record.id, content));
             let mut repeats = attempts.commit(record, network, deduplicates);
             // Under other rules, a session may be forgotten, and the first commit may be overwritten.
@@ -75,7 +82,8 @@ impl Retries {
                 has_causes: true,
                 writes: None,
             }));
-            let may_arrive = attempts.is_retried && record.at.since(attempts.asked_at) < RETRY_IN_FLIGHT;
+            let may_arrive =
+                attempts.told_retry.is_some() && record.at.since(attempts.asked_at) < RETRY_IN_FLIGHT;
             !attempts.is_answered || !attempts.pending.is_empty() || may_arrive
         });
         lines
@@ -101,7 +109,7 @@ impl Retries {
             first_leader: None,
             pending: Vec::new(),
             committed: Vec::new(),
-            is_retried: false,
+            told_retry: None,
             is_in_doubt: false,
             is_answered: false,
         });
@@ -112,8 +120,14 @@ impl Retries {
 }
 
 impl Attempts {
-    /// Follows the requests and answers. Only the first retry gets a line, because the client never gives up.
-    fn track_exchange(&mut self, own_submission: SubmissionId, record: &Record) -> Option<LineContent> {
+    /// Follows the requests and answers. The client never gives up, so only its first retry gets a line, and the first
+    /// that crosses a split.
+    fn track_exchange(
+        &mut self,
+        own_submission: SubmissionId,
+        record: &Record,
+        network: &Network,
+    ) -> Option<LineContent> {
         match &record.what {
             EventKind::Asked {
                 submission,
@@ -124,11 +138,12 @@ impl Attempts {
                 self.asked_at = record.at;
                 let before = std::mem::replace(&mut self.node, *node);
                 let is_silent = *why == AskReason::NoAnswer;
-                if (is_silent || self.first_leader.is_some())
-                    && !std::mem::replace(&mut self.is_retried, true)
-                {
+                let across_to = Some(*node).filter(|node| !network.are_together(before, *node));
+                let retry = Some(across_to.map_or(Retry::Ordinary, |_| Retry::AcrossSplit));
+                if (is_silent || self.first_leader.is_some()) && retry > self.told_retry {
+                    self.told_retry = retry;
                     self.is_in_doubt = true;
-                    return Some(retried(&self.name, before, is_silent));
+                    return Some(retried(&self.name, before, is_silent, across_to));
                 }
             }
             EventKind::Accepted { submission, entry } if *submission == own_submission => {
@@ -150,7 +165,7 @@ impl Attempts {
                     return self.is_in_doubt.then(|| has_answer(&self.name, self.node));
                 };
                 // The line about a repeated command already says who answers.
-                return (self.is_retried && self.committed.len() < 2)
+                return (self.told_retry.is_some() && self.committed.len() < 2)
                     .then(|| answered(&self.name, self.node, first));
             }
             EventKind::Superseded { submission, .. } | EventKind::Unknown { submission }

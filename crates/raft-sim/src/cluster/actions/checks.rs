@@ -63,7 +63,9 @@ impl Cluster {
                 self.check_node(*node)?;
                 Ok(settings.validate()?)
             }
-            Action::Submit { node, command } | Action::SubmitOnce { node, command } => {
+            Action::Submit { node, command }
+            | Action::SubmitOnce { node, command }
+            | Action::SubmitTo { node, command } => {
                 self.check_node(*node)?;
                 ClientRequest::parse(command)?;
                 Ok(())

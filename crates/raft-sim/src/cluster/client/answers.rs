@@ -30,7 +30,9 @@ impl Cluster {
         // With sessions, the client can safely retry until it has a result: no command is applied twice.
         let retries = self.settings.client.sessions && self.settings.client.retry_after.is_some();
         let is_second = self.second_client() == Some(submission);
-        let retries = !is_second && (retries || self.routine_timeout(submission).is_some());
+        let has_lost_its_serial = self.client.has_lost_its_serial(submission);
+        let may_retry = !is_second && !self.is_pinned(submission);
+        let retries = may_retry && (retries || self.routine_timeout(submission).is_some());
         let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
@@ -52,6 +54,11 @@ impl Cluster {
                 output: ApplyOutcome::Expired | ApplyOutcome::Full,
                 ..
             } if is_second => return self.give_up(submission, event),
+            // The session has only skipped the command, and is still open.
+            RequestOutcome::Applied {
+                output: ApplyOutcome::Expired,
+                ..
+            } if has_lost_its_serial => return self.give_up(submission, event),
             RequestOutcome::Applied { entry, output } => match output {
                 ApplyOutcome::Answer(answer) => {
                     let may_be_copy = tracked.attempts > 1
@@ -184,6 +191,7 @@ impl Cluster {
         if let Some(key) = tracked.timer.take() {
             self.queue.remove(key);
         }
+        self.cancel_deadline(submission);
         self.client.settled(submission);
     }
 
@@ -242,6 +250,7 @@ impl Cluster {
     }
 
     fn retry_elsewhere(&mut self, submission: SubmissionId, hint: Option<NodeId>, event: EventId) {
+        self.cancel_deadline(submission);
         let nodes = self.nodes();
         let Some(tracked) = self.client.get_mut(submission) else {
             return;

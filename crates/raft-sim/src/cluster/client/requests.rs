@@ -53,7 +53,7 @@ impl Cluster {
         let retry_after = self
             .routine_timeout(submission)
             .or(self.settings.client.retry_after)
-            .filter(|_| why != AskReason::SecondClient);
+            .filter(|_| why != AskReason::SecondClient && !self.is_pinned(submission));
         let is_routine = self.is_routine(submission);
         let entry = self.client.entry(submission);
         let Some(tracked) = self.client.get_mut(submission) else {

@@ -211,6 +211,7 @@ impl Cluster {
                 ScheduledEvent::ClientTimer(_)
                 | ScheduledEvent::RecoveryDue(_)
                 | ScheduledEvent::SplitStep(_)
+                | ScheduledEvent::AnswerDue(..)
                 | ScheduledEvent::RoutineWrite(_) => {}
             }
         }

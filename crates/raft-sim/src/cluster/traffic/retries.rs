@@ -17,7 +17,7 @@ impl Cluster {
     /// The pending routine write, if it depends on this submission. While it waits for a session, or for room in
     /// one, it depends on all of them.
     fn write_depending_on(&mut self, submission: SubmissionId) -> Option<&mut PendingWrite> {
-        let is_own = self.second_client() != Some(submission);
+        let is_own = self.second_client() != Some(submission) && !self.is_pinned(submission);
         let write = self.traffic.pending.as_mut().filter(|_| is_own)?;
         (write.submission == submission || self.client.must_wait(write.submission)).then_some(write)
     }

@@ -194,6 +194,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::SplitClients
         | Action::Figure2Only
         | Action::SubmitOnce { .. }
+        | Action::SubmitTo { .. }
         | Action::Enqueue { .. }
         | Action::StartFromLogs { .. }
         | Action::StartTowardsLogs { .. }

@@ -102,6 +102,10 @@ fn actions() -> Vec<Action> {
             node,
             command: "set x 3".into(),
         },
+        Action::SubmitTo {
+            node,
+            command: "set k 1".into(),
+        },
         Action::Enqueue {
             command: "add x 2".into(),
         },

@@ -32,6 +32,14 @@ pub(super) const SECOND_CLIENT: Text = Text::new("A second client", "Ein zweiter
 pub(super) const THE_SECOND_CLIENT: Text = Text::new("The second client", "Der zweite Client");
 pub(super) const NOT_CONFIRMED: Text =
     Text::new("It got no confirmation", "Er hat keine Bestätigung bekommen");
+pub(super) const OUTCOME_NOT_TOLD: Text = Text::new(
+    "No node has told it the outcome",
+    "Kein Knoten hat ihm das Ergebnis gemeldet",
+);
+pub(super) const ASKS_NO_OTHER: Text = Text::new(
+    "The client asks no other node",
+    "Der Client fragt keinen anderen Knoten",
+);
 pub(super) fn gives_up(command: &str) -> String {
     say!("gives up on {command}", "gibt {command} auf")
 }

@@ -7,7 +7,8 @@ use crate::story::texts::{CLIENT, names};
 use raft_sim::kv::Answer;
 use raft_sim::{Index, NodeId, say};
 
-pub(super) fn retried(name: &str, asked: NodeId, is_silent: bool) -> LineContent {
+/// `across_to` is the next node, if a split separates it from the one that was `asked`.
+pub(super) fn retried(name: &str, asked: NodeId, is_silent: bool, across_to: Option<NodeId>) -> LineContent {
     let asked = node_name(asked);
     let why = if is_silent {
         say!(
@@ -22,7 +23,13 @@ pub(super) fn retried(name: &str, asked: NodeId, is_silent: bool) -> LineContent
     };
     LineContent {
         subject: CLIENT.into(),
-        says: say!("sends {name} again", "schickt {name} noch einmal"),
+        says: match across_to.map(node_name) {
+            Some(node) => say!(
+                "sends {name} again, to {node} across the split",
+                "schickt {name} noch einmal, an {node} auf der anderen Seite"
+            ),
+            None => say!("sends {name} again", "schickt {name} noch einmal"),
+        },
         why,
         ..LineContent::default()
     }

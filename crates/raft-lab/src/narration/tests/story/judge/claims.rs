@@ -628,10 +628,17 @@ fn truncated_from(c: &Case, index: u64) -> bool {
 }
 
 pub(super) fn is_open(c: &Case, command: &str) -> bool {
-    let typed = command
-        .replace(['=', '+', ':', '→'], " ")
-        .replace("del ", "delete ");
-    (c.facts.0.submissions()).any(|one| !one.state.is_settled() && one.command.to_string().ends_with(&typed))
+    (c.facts.0.submissions())
+        .any(|one| !one.state.is_settled() && is_written_as(&one.command.to_string(), command))
+}
+
+/// Returns `true` for a request such as `set x 5` and its short form, `x=5`.
+pub(super) fn is_written_as(request: &str, short: &str) -> bool {
+    request.ends_with(
+        &short
+            .replace(['=', '+', ':', '→'], " ")
+            .replace("del ", "delete "),
+    )
 }
 
 const fn is_cut(action: &Action) -> bool {

@@ -1,7 +1,7 @@
 //! The clauses that follow the commands of a node, a message or the members, and when they are true.
 
 use super::Kind::{Effect, Plain};
-use super::claims::{campaign_reason, is_open};
+use super::claims::{campaign_reason, is_open, is_written_as};
 use super::{Case, Claim};
 use raft_sim::raft::{Configuration, RoleReason};
 use raft_sim::{Action, Event, EventKind, MessageId, NodeId, Observed, Role, Running};
@@ -92,6 +92,16 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "It is no longer a voter", |c| c.subject(|node| !c.facts.members(node).is_voter(node))),
 
     // Requests.
+    (Plain, "The client asks no other node", |c| c.facts.0.submissions().any(|one| {
+        c.facts.0.is_pinned(one.id) && c.subjects() == [one.node] && one.asks_again.is_none()
+    })),
+    (Effect, "The client gives up on (CMD|[a-z]+)|No node has told it the outcome", |c| {
+        c.facts.has_acted(|action| matches!(action, Action::SubmitTo { .. })) && c.facts.records().any(|record| matches!(record.what, EventKind::Unknown { .. }))
+    }),
+    (Effect, "The client sends CMD again, to N across the split", |c| is_open(c, c.command()) && has_crossed_split(c, |_, to| to == c.node(0))),
+    (Plain, "N has no majority, so the client has sent CMD across the split", |c| {
+        !c.facts.has_majority(c.node(0)) && has_crossed_split(c, |from, _| from == c.node(0))
+    }),
     (Plain, "The cop(y|ies) on NS (was|were) enough", |c| c.all(0, |node| c.facts.has(node, c.command()))),
     (Effect, "(One write is|# writes are) confirmed", |c| c.facts.0.submissions().any(|one| one.state.is_settled()) || c.facts.is_waiting()),
     (Plain, "CMD( to CMD)?(, without NS)?", |c| c.words.commands.iter().all(|command| c.facts.is_committed(command) || c.facts.has_snapshot())),
@@ -101,10 +111,27 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "N answers with the later result", |c| c.facts.copies(c.node(0), c.command()).len() > 1),
     (Plain, "The answer must reflect everything that is committed", |c| c.facts.is_waiting()),
     (Effect, "The client reads: .*|N answered", |c| c.facts.records().any(|record| matches!(record.what, EventKind::ReadAnswered { .. }))),
-    (Plain, "N (asks|first asked) the leader for its commit index.*", |c| c.facts.has_acted(|action| matches!(action, Action::Submit { command, .. } if command.starts_with("get")))),
+    (Plain, "N (asks|first asked) the leader for its commit index.*", |c| c.facts.has_acted(|action| action.request().is_some_and(|command| command.starts_with("get")))),
     (Plain, "N forwards it to N", |c| c.facts.records().any(|record| record.node == Some(c.node(0)) && matches!(record.what, EventKind::PassedOn { to, .. } if to == c.node(1)))),
     (Effect, "CMD has failed|[a-z] (is #|has no value), so the committed entry changes nothing", |c| c.facts.is_committed(c.command()) && !is_open(c, c.command())),
 ];
+
+/// Returns `true` if the client has sent the command to one node, and later to one whose link to it is cut.
+fn has_crossed_split(c: &Case, is_named: impl Fn(NodeId, NodeId) -> bool) -> bool {
+    let asked = Vec::from_iter(c.facts.records().filter_map(|record| match &record.what {
+        EventKind::Asked {
+            submission,
+            node,
+            command,
+            ..
+        } if is_written_as(command, c.command()) => Some((*submission, *node)),
+        _ => None,
+    }));
+    asked.iter().enumerate().any(|(position, (submission, to))| {
+        let mut earlier = asked[position..].iter().filter(|(other, _)| other == submission);
+        earlier.any(|(_, from)| c.facts.is_cut(*from, *to) && is_named(*from, *to))
+    })
+}
 
 /// The last index of each snapshot that a node has taken.
 fn snapshots<'a>(c: &Case<'a>, node: NodeId) -> impl Iterator<Item = u64> + use<'a> {

@@ -7,7 +7,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     // Clients.
     ("the command was meant for this node", |context, _| {
         Some(follows_action(context, |action| {
-            matches!(action, Action::Submit { .. })
+            matches!(action, Action::Submit { .. } | Action::SubmitTo { .. })
         }))
     }),
     ("the previous node named this one as leader", |context, _| {
@@ -99,10 +99,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
             entry.is_none_or(|entry| entry.text == EntryText::Register)
         }))
     }),
-    (
-        "the node that answered does not know whether the command was applied",
-        always_true,
-    ),
+    ("no node has told it whether the command was applied", always_true),
     ("it is the result of the command in entry {}", |context, args| {
         let (EventKind::Answered { entry, .. }
         | EventKind::ChangeDecided {
