@@ -4,7 +4,7 @@
 mod order_tests;
 
 use crate::Lab;
-use raft_narration::conditions::START_WRITING;
+use raft_narration::conditions::{START_WRITING, writes_routine_key};
 use raft_narration::topology::islands::islands;
 use raft_narration::topology::recipient::Recipient;
 use raft_sim::Action;
@@ -13,12 +13,16 @@ use raft_sim::Action;
 ///
 /// One for the leader waits for the answers to earlier ones. One for a chosen node goes at once, and is not retried after
 /// a timeout. Those of a lesson go at once too, since it may need several at a time.
+///
+/// A write to the key of the routine writes ends these, or they would overwrite it.
 pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
     let cluster = lab.cluster();
     let command = command.to_owned();
     let is_free = !lab.is_in_lesson() && !cluster.is_real();
     // A client that never retries may never get the earlier answer.
     let retries = cluster.settings().client.retry_after.is_some();
+    let ends_writing =
+        is_free && writes_routine_key(&command) && (cluster.is_writing() || lab.is_client_resting());
     let action = match to {
         Recipient::Leader if is_free && retries => Action::Enqueue { command },
         Recipient::Node(node) if is_free => Action::SubmitTo { node, command },
@@ -27,6 +31,9 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
             Action::Submit { node, command }
         }
     };
+    if ends_writing {
+        return lab.act_together(vec![action, Action::StopWriting]);
+    }
     lab.act(action)
 }
 

@@ -174,6 +174,11 @@ pub fn copy_actions(from: &Cluster, to: &Cluster) -> Vec<Action> {
     actions
 }
 
+/// Returns `true` if a typed command changes the key of the routine writes.
+pub fn writes_routine_key(command: &str) -> bool {
+    raft_sim::kv::Command::parse(command).is_ok_and(|command| command.key() == traffic::KEY)
+}
+
 /// Returns `true` if an action only sets conditions.
 pub const fn sets_conditions(action: &Action) -> bool {
     matches!(

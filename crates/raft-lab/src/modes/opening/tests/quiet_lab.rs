@@ -190,3 +190,13 @@ fn stop_before_the_first_write_leaves_that_to_be_told_before_the_cost() {
     play_until(&mut lab, |lab| text(lab).starts_with("x=5 is committed"));
     play_until(&mut lab, |lab| text(lab).starts_with("B falls behind"));
 }
+
+#[test]
+fn fault_does_not_wake_the_client_after_a_write_to_its_key() {
+    for (command, wakes) in [("set y 1000", true), ("set n 1000", false)] {
+        let mut lab = without_opening();
+        assert!(submit(&mut lab, command, Recipient::Leader));
+        assert!(Command::StopLeader.run(&mut lab));
+        assert_eq!(lab.cluster().is_writing(), wakes, "{command}");
+    }
+}

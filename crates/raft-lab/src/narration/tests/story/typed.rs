@@ -195,3 +195,17 @@ fn retry_of_an_ordinary_write_across_the_split_is_told() {
         assert!(!last.contains("stays dashed"), "{}", typist.captions);
     }
 }
+
+#[test]
+fn write_to_the_key_of_the_routine_writes_ends_them() {
+    for mut typist in Typist::both() {
+        set_writing(&mut typist.lab, true);
+        typist.watch(1_000);
+        typist.send("get n", Recipient::Leader, 300);
+        assert!(typist.lab.cluster().is_writing());
+        typist.send("set n 1000", Recipient::Leader, 300);
+        typist.send("add n 1", Recipient::Leader, 500);
+        assert_eq!(typist.values("n"), [Some(1_001); 5]);
+        typist.assert_told("The client stops writing. It leaves n to your commands.");
+    }
+}

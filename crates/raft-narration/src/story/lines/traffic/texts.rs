@@ -27,10 +27,19 @@ pub(super) fn starts() -> LineContent {
     }
 }
 
-pub(super) fn stops() -> LineContent {
+pub(super) fn stops(is_key_typed: bool) -> LineContent {
+    let key = KEY;
     LineContent {
         subject: CLIENT.into(),
         says: say!("stops writing", "hört auf zu schreiben"),
+        why: if is_key_typed {
+            say!(
+                "It leaves {key} to your commands",
+                "Er überlässt {key} deinen Befehlen"
+            )
+        } else {
+            String::new()
+        },
         ..LineContent::default()
     }
 }
