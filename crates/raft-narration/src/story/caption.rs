@@ -265,9 +265,10 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
     };
     Some(Caption {
         says,
-        why: match is_halved(cluster) {
-            true => format!("{} {}", texts::NEITHER_HALF, texts::WHY_ODD),
-            false => i18n::NO_MAJORITY_WHY.to_owned(),
+        why: match &leaders(cluster)[..] {
+            _ if is_halved(cluster) => format!("{} {}", texts::NEITHER_HALF, texts::WHY_ODD),
+            [] => i18n::NO_MAJORITY_WHY.to_owned(),
+            leaders => texts::lead_without_majority(leaders),
         },
         ..Caption::default()
     })

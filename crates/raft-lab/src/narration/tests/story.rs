@@ -234,6 +234,25 @@ fn outage_without_an_election_is_told_while_it_lasts() {
 }
 
 #[test]
+fn leader_whose_followers_are_stopped_is_said_to_be_unable_to_commit() {
+    for check_quorum in [false, true] {
+        let mut visit = Visit::writing(Settings {
+            nodes: 3,
+            check_quorum,
+            ..settings()
+        });
+        visit.act(Action::Stop { node: B }, 0);
+        visit.act(Action::Stop { node: NodeId(3) }, 1_500);
+        visit.assert_told(&[if check_quorum {
+            "no leader can be elected"
+        } else {
+            "A still leads, but cannot commit without a majority."
+        }]);
+        assert_eq!(judge::findings(&visit.caption(), visit.run.cluster()), [""; 0]);
+    }
+}
+
+#[test]
 fn outage_that_loses_confirmed_writes_does_not_deny_it() {
     let mut visit = Visit::writing(Settings::plain().with_known_client());
     for node in (1..=5).map(NodeId) {

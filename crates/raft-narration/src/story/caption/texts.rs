@@ -60,6 +60,19 @@ pub(super) fn no_majority_reached(groups: Option<usize>, needed: u32) -> String 
         ),
     }
 }
+pub(super) fn lead_without_majority(leaders: &[NodeId]) -> String {
+    let who = names(leaders);
+    match leaders {
+        [_] => say!(
+            "{who} still leads, but cannot commit without a majority.",
+            "{who} ist noch Leader, kann aber ohne Mehrheit nichts committen."
+        ),
+        _ => say!(
+            "{who} still lead, but cannot commit without a majority.",
+            "{who} sind noch Leader, können aber ohne Mehrheit nichts committen."
+        ),
+    }
+}
 pub(super) const NEITHER_HALF: Text = Text::new("Neither half can commit.", "Keine Hälfte kann committen.");
 pub(super) const WHY_ODD: Text = Text::new(
     "That is why clusters have an odd size.",

@@ -149,7 +149,9 @@ pub(super) const CLAIMS: &[Claim] = &[
         let voters = c.facts.0.configuration().all_voters();
         voters.iter().all(|node| 2 * c.facts.groups().iter().find(|group| group.contains(node)).unwrap().iter().filter(|other| voters.contains(other)).count() == voters.len())
     }),
-    (Plain, "Without a majority, no leader can be elected and nothing can be committed|Neither half can commit", no_voter_has_majority),
+    (Plain, "Without a majority, no leader can be elected and nothing can be committed", |c| no_voter_has_majority(c) && c.facts.leaders().is_empty()),
+    (Plain, "NS still leads?, but cannot commit without a majority", |c| no_voter_has_majority(c) && c.words.nodes[0] == c.facts.leaders()),
+    (Plain, "Neither half can commit", no_voter_has_majority),
     (Leader, "There are # leaders, but only N can commit", |c| {
         c.facts.leaders().len() as u64 == c.number(0) && c.facts.working_leader() == Some(c.node(0))
     }),
