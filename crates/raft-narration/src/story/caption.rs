@@ -112,13 +112,14 @@ impl Caption {
         let is_in_progress = news.is_some_and(|line| line.content.state == State::InProgress);
         let quiet = news.map(|line| feed.unrest().until.since(line.at));
         let writes = feed.writes_since_news();
+        let idle = idle::caption(cluster, feed.unrest(), quiet);
         if !is_in_progress
             && let Some(caption) = disks::caption(cluster, news, writes, feed.unrest().until)
-                .or_else(|| steady::caption(cluster, writes, quiet))
+                .or_else(|| steady::caption(cluster, writes, quiet).filter(|_| idle.is_none()))
         {
             return caption;
         }
-        if let Some(caption) = idle::caption(cluster, feed.unrest(), quiet) {
+        if let Some(caption) = idle {
             return caption;
         }
         let Some(line) = news else {

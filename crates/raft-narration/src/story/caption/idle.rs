@@ -18,9 +18,8 @@ pub(super) fn caption(cluster: &Cluster, unrest: Unrest, quiet: Option<Micros>) 
     if !cluster.is_figure_2_only() || deviates(cluster) || cluster.is_writing() || !has_lasted(1) {
         return None;
     }
-    let [leader] = leaders(cluster)[..] else {
-        return None;
-    };
+    let leaders = leaders(cluster);
+    let leader = cluster.leader().filter(|leader| leaders.contains(leader))?;
     let status = cluster.node(leader)?.status;
     if status.last.term == status.term || cluster.violations().next().is_some() {
         return None;
@@ -29,6 +28,8 @@ pub(super) fn caption(cluster: &Cluster, unrest: Unrest, quiet: Option<Micros>) 
     let tails = stale_tails(leader, &status, &followers).filter(|_| !unrest.has_told_tails);
     let commit = open_commit(cluster, leader, &status).filter(|_| !unrest.has_told_commit);
     let caption = match has_lasted(2) {
+        // The caption about the older leaders comes first.
+        is_late if leaders.len() > 1 => commit.filter(|_| is_late),
         true => commit.or(tails),
         false => tails.or(commit),
     }?;
@@ -94,7 +95,7 @@ fn open_commit(cluster: &Cluster, leader: NodeId, status: &Status) -> Option<Cap
         ),
         None => (
             texts::does_not_know(leader, last),
-            texts::learns_with_next_write(status.term),
+            texts::learns_with_next_write(leader, status.term),
         ),
     };
     Some(Caption {

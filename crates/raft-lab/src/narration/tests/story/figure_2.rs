@@ -86,6 +86,27 @@ fn empty_states_after_a_restart_of_all_nodes_are_told_once() {
 }
 
 #[test]
+fn commit_that_only_a_cut_off_leader_knows_is_told_to_wait_for_the_next_write() {
+    let mut visit = Visit::with_figure_2();
+    visit.submit("set x 1", 0);
+    let mut bound = sweep::Bound::new(1_000, "the commit");
+    while visit.run.cluster().node(A).unwrap().status.commit.0 == 0 {
+        bound.count();
+        visit.run.step_event();
+    }
+    let groups = vec![vec![A]];
+    visit.act(Action::Partition { groups }, 2_000);
+    let value_at_b = |visit: &Visit| visit.run.cluster().machine(B).unwrap().get("x");
+    assert_eq!(value_at_b(&visit), None);
+    visit.assert_told(&[
+        "There are two leaders",
+        "does not know that entry 1 was committed. The next write commits it here too",
+    ]);
+    visit.use_remedy(500);
+    assert_eq!(value_at_b(&visit), Some(1));
+}
+
+#[test]
 fn ends_of_a_cut_link_depose_each_other_until_check_quorum_is_on() {
     let mut visit = Visit::with_figure_2();
     visit.act(Action::CutBoth { a: A, b: B }, 3_000);

@@ -62,10 +62,11 @@ pub(super) fn does_not_know(leader: NodeId, entry: Index) -> String {
         "{leader} weiß nicht, dass Eintrag {entry} committet wurde."
     )
 }
-pub(super) fn learns_with_next_write(term: Term) -> String {
+pub(super) fn learns_with_next_write(leader: NodeId, term: Term) -> String {
+    let leader = node_name(leader);
     say!(
-        "Only an entry of its own term {term} can raise its commitIndex.",
-        "Nur ein Eintrag aus seinem eigenen Term {term} kann seinen commitIndex erhöhen."
+        "The next write commits it here too: only an entry of term {term} can raise {leader}'s commitIndex.",
+        "Der nächste Befehl committet ihn auch hier: Nur ein Eintrag aus Term {term} erhöht den commitIndex von {leader}."
     )
 }
 pub(super) fn write(command: &str) -> String {

@@ -27,7 +27,9 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "N does not know that entry # was committed", |c| {
         commit_index(c, c.node(0)) < c.number(0) && c.facts.0.entry(c.node(0), Index(c.number(0))).is_some_and(|entry| entry.committed_by_leader)
     }),
-    (Plain, "Only an entry of its own term # can raise its commitIndex", |c| c.subject(|node| idle_leader(c) == Some(node) && c.facts.term(node) == c.number(0))),
+    (Plain, "The next write commits it here too: only an entry of term # can raise N's commitIndex", |c| {
+        idle_leader(c) == Some(c.node(0)) && c.facts.term(c.node(0)) == c.number(0) && c.facts.last(c.node(0)).index.0 >= c.title.numbers[0]
+    }),
     (Plain, "Enough disks store it, but it is from term #: an entry of term #, such as the next write, .*", |c| c.number(0) < c.number(1) && c.facts.0.is_figure_2_only()),
     (Plain, "Without writes no log falls behind, so a node that cannot hear it wins even the pre-vote", |c| {
         let winners = c.facts.nodes(|node| c.facts.can_win(node));
