@@ -14,6 +14,7 @@ use crate::nouns::plain;
 use crate::story::about::About;
 use crate::story::texts::{TIMERS, YOU};
 use raft_sim::{Action, DiskSettings, EventKind, Instant, Micros, NodeId, Record, Settings, Term};
+use std::collections::BTreeSet;
 
 /// Repetitions of an action share its line if they follow within this time after the first one.
 const MERGE_WINDOW: Micros = Micros(2_000_000);
@@ -31,6 +32,8 @@ pub(super) struct UserAction {
     count: usize,
     /// The nodes and links that got new settings.
     targets: Vec<Target>,
+    /// The disks that the same gesture has repaired before those in `targets`.
+    repaired_disks: Vec<Target>,
     /// The nodes on each side of the network, if the action split it.
     sides: Vec<Vec<NodeId>>,
     /// The term in which the stopped node was leader, if it was leader.
@@ -97,6 +100,7 @@ impl UserAction {
             other_kinds: Vec::new(),
             count: 1,
             targets: target(action).into_iter().collect(),
+            repaired_disks: Vec::new(),
             sides,
             leader_term,
             consequence: Consequence::of(action, network),
@@ -138,11 +142,8 @@ impl UserAction {
         let is_simultaneous = std::mem::replace(&mut self.last_at, record.at) == record.at;
         let is_same_gesture = is_simultaneous && is_by_user == self.is_by_user;
         if self.other_kinds.is_empty() && is_about_disk(&self.action) && is_about_disk(action) {
-            // A repair can take three actions.
-            if is_same_gesture && is_by_user && self.count == 1 && target(action) == target(&self.action) {
+            if is_same_gesture && is_by_user && self.continue_disks(action, network) {
                 *taken = true;
-                self.action = action.clone();
-                self.consequence = Consequence::of(action, network);
                 return Effect::MovesToTop;
             }
             // The line names one duration for all its disks.
@@ -225,6 +226,38 @@ impl UserAction {
         Effect::MovesToTop
     }
 
+    /// Takes a further action of one gesture on disks, if the line can tell it. A repair can take three actions for
+    /// each disk, of which the first stalls it.
+    fn continue_disks(&mut self, action: &Action, network: &Network) -> bool {
+        if self.count > 1 || target(action) != target(&self.action) {
+            if !self.repairs_disk() {
+                return false;
+            }
+            self.repaired_disks.append(&mut self.targets);
+            self.targets.extend(target(action));
+            self.count = 1;
+        }
+        self.action = action.clone();
+        self.consequence = Consequence::of(action, network);
+        true
+    }
+
+    fn repairs_disk(&self) -> bool {
+        match self.action {
+            Action::SetDisk { settings, .. } => settings == self.usual_disk,
+            Action::UnstallDisk { .. } => true,
+            _ => false,
+        }
+    }
+
+    fn disk_count(&self) -> usize {
+        if !self.repairs_disk() {
+            return self.count;
+        }
+        let disks: BTreeSet<_> = self.targets.iter().chain(&self.repaired_disks).collect();
+        disks.len()
+    }
+
     /// Forgets the latest action, if it is this one. Returns `false` if nothing is left to tell.
     pub(super) fn retract(&mut self, action: &Action) -> bool {
         let is_only = self.other_kinds.is_empty() && self.action == *action;
@@ -293,7 +326,7 @@ impl UserAction {
         if !self.other_kinds.is_empty() {
             why = texts::conditions(all);
         } else if self.is_by_user
-            && let Some(told) = texts::disks(&self.action, self.count, self.usual_disk)
+            && let Some(told) = texts::disks(&self.action, self.disk_count(), self.usual_disk)
         {
             (says, why) = told;
         }

@@ -86,7 +86,7 @@ pub(super) struct Network {
     pub(super) lost_leader: Option<LostLeader>,
     pub(super) ended_fault: Option<EndedFault>,
     pub(super) latest_action: LatestAction,
-    /// The last time at which the leader changed, or is known to have lacked a majority.
+    /// The last time at which the leader changed, a disk was repaired, or the leader is known to have lacked a majority.
     disturbed_at: Instant,
     /// True if the latest candidate had asked for pre-votes.
     pub(super) has_pre_votes: bool,
@@ -149,7 +149,9 @@ impl Network {
         self.unrest.until = record.at;
         if let EventKind::Acted(action) = &record.what {
             self.ended_fault = EndedFault::after(action, record.at, self).filter(|_| !self.deviates);
-            if self.working_leader().is_none() || *action == Action::SplitClients {
+            if self.working_leader().is_none()
+                || matches!(action, Action::SplitClients | Action::UnstallDisk { .. })
+            {
                 self.disturbed_at = record.at;
             }
             let is_later = record.at > self.unrest.since;

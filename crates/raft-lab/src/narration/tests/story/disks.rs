@@ -4,6 +4,7 @@ use super::*;
 use raft_narration::conditions::variant::Variant;
 use raft_narration::conditions::{START_WRITING, default_run};
 use raft_narration::topology::disks::SLOW;
+use raft_narration::topology::running::repairs;
 use raft_sim::DiskSettings;
 
 /// For each variant, five nodes whose client writes, and their leader.
@@ -82,5 +83,27 @@ fn slow_followers_cost_nothing_until_a_majority_needs_one() {
         assert_eq!(visit.run.writes().outages(), []);
         watch(&mut visit, slow(after(leader, 3), 200), 2_000);
         visit.assert_told(&["A majority is three disks, and only two keep up."]);
+    }
+}
+
+#[test]
+fn repair_of_slow_and_stalled_disks_counts_them_all_and_resumes_the_writes() {
+    // The repair goes in the order of the nodes, so the slow disk comes at each place in it.
+    for slow_one in 1..=4 {
+        for (mut visit, leader) in visits() {
+            watch(&mut visit, slow(after(leader, slow_one), 200), 500);
+            for node in (1..=4)
+                .filter(|steps| *steps != slow_one)
+                .map(|steps| after(leader, steps))
+            {
+                watch(&mut visit, Action::StallDisk { node }, 1_500);
+            }
+            for action in repairs(visit.run.cluster()) {
+                visit.act(action, 0);
+            }
+            assert_eq!(judge::findings(&visit.caption(), visit.run.cluster()), [""; 0]);
+            visit.play(1_000);
+            visit.assert_told_only(&[" 4 disks", "Writes resumed after", "keeps writing"]);
+        }
     }
 }
