@@ -65,7 +65,7 @@ pub fn rows(lab: &Lab) -> Vec<BranchRow> {
 /// the seed of `run`. Otherwise names the first action that differs, or states that the runs are the same.
 pub fn differs(run: &Run, other: &Run) -> String {
     if let Some(divergence) = divergence_so_far(run, other) {
-        let at = seconds(divergence.at.at);
+        let at = seconds(divergence.action_at);
         return match (divergence.first, divergence.second) {
             (Some(action), _) => texts::branch_differs(&at, &i18n::action(action)),
             (None, Some(action)) => texts::branch_lacks(&at, &i18n::action(action)),

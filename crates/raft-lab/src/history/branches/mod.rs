@@ -7,7 +7,7 @@ mod tests;
 
 use crate::history::moments::Moment;
 use crate::texts;
-use raft_sim::{Action, Run, Stamp};
+use raft_sim::{Action, Instant, Run, Stamp};
 
 /// Identifies a branch while the page is open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -508,6 +508,8 @@ pub struct Divergence<'a> {
     pub first: Option<&'a Action>,
     /// Next action of the second run, if it has one.
     pub second: Option<&'a Action>,
+    /// The time of `first`, which can be later than `at`. Without that action, the time of `second`.
+    pub action_at: Instant,
 }
 
 /// Like [`divergence`], but returns `None` if the actions are equal up to the end of the shorter run.
@@ -539,5 +541,6 @@ pub fn divergence<'a>(first: &'a Run, second: &'a Run) -> Option<Divergence<'a>>
         at,
         first: action_of(own),
         second: action_of(other),
+        action_at: own.or(other)?.stamp.at,
     })
 }

@@ -293,3 +293,21 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn differing_action_has_its_own_time_if_the_branch_begins_earlier() {
+    let mut lab = lab();
+    lab.advance_to(Instant(3_650_000));
+    let stall = Action::StallDisk { node: A };
+    lab.act(stall.clone());
+    let old = lab.run().clone();
+    lab.seek(Instant(2_095_000));
+    lab.act(Action::Stop { node: A });
+    let of_old = divergence(&old, lab.run()).unwrap();
+    assert_eq!(of_old.at.at, Instant(2_095_000));
+    assert_eq!(
+        (of_old.first, of_old.action_at),
+        (Some(&stall), Instant(3_650_000))
+    );
+    assert_eq!(divergence(lab.run(), &old).unwrap().action_at, Instant(2_095_000));
+}
