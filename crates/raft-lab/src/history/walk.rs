@@ -20,6 +20,8 @@ pub struct DifferenceSearch {
     sides: [Run; 2],
     next: [EventId; 2],
     until: Instant,
+    /// The time of each run's first leader, once it is known. A run that was only opened has no timeline yet.
+    elected_at: [Option<Instant>; 2],
     counts_every_record: bool,
     have_same_start: bool,
 }
@@ -86,7 +88,14 @@ impl DifferenceSearch {
         // only their startup events, which are not compared.
         let next = [end(first).max(end(second)); 2];
         let deviates = |run: &Run| !Deviations::of(run.cluster()).is_empty();
+        let first_leader = |run: &Run| run.timeline().reigns.first().map(|reign| reign.from);
+        let skipped_until = first.position().at.max(second.position().at);
+        let skipped = sides
+            .iter()
+            .filter_map(first_leader)
+            .find(|at| *at <= skipped_until);
         Self {
+            elected_at: [skipped; 2],
             counts_every_record: deviates(first) || deviates(second),
             have_same_start: start_alike(first, second),
             sides,
@@ -99,6 +108,9 @@ impl DifferenceSearch {
     pub fn step(mut self, records_max: u64) -> SearchProgress {
         for _ in 0..records_max {
             let sides = [0, 1].map(|side| record(&mut self.sides[side], self.next[side], self.until));
+            for (elected_at, record) in self.elected_at.iter_mut().zip(&sides) {
+                *elected_at = elected_at.or(record.as_ref().and_then(time_of_election));
+            }
             let is_skipped =
                 [0, 1].map(|side| sides[side].as_ref().is_some_and(|own| !self.counts(side, own)));
             let is_passed = match &sides {
@@ -132,7 +144,7 @@ impl DifferenceSearch {
             EventKind::Answered { submission, .. } => !self.sides[side].cluster().is_routine(*submission),
             // The wait for the first leader is no outage.
             EventKind::WritesStalled { since } | EventKind::WritesResumed { since } => {
-                (self.sides[side].writes().outages().iter()).any(|outage| outage.from == *since)
+                self.elected_at[side].is_some_and(|at| at <= *since)
             }
             EventKind::Acted(_) | EventKind::Broken(_) | EventKind::ReadAnswered { .. } => true,
             _ => false,
@@ -182,6 +194,14 @@ fn record(run: &mut Run, event: EventId, until: Instant) -> Option<Record> {
         .get(event)
         .filter(|record| record.at <= until)
         .cloned()
+}
+
+fn time_of_election(record: &Record) -> Option<Instant> {
+    matches!(
+        record.what,
+        EventKind::Node(Event::RoleChanged { to: Role::Leader, .. })
+    )
+    .then_some(record.at)
 }
 
 fn same(a: &Record, b: &Record) -> bool {
@@ -264,6 +284,30 @@ mod tests {
         new.act(STOP).unwrap();
         let recorded = DifferenceSearch::of(&new.recording(), &old.recording()).unwrap();
         assert_eq!(walk(recorded, 10), walk(DifferenceSearch::new(&new, &old), 10));
+    }
+
+    /// After a reload, only the current branch has been played. The later start has a checkpoint before it.
+    #[test]
+    fn outage_before_the_fork_is_no_difference_to_a_run_that_was_only_opened() {
+        for start_ms in [1_000, 9_000] {
+            let after = |millis: u64| Instant((start_ms + millis) * 1_000);
+            let mut old = Run::new(Settings::plain().for_traffic(), 7).unwrap();
+            old.advance_to(after(0));
+            old.act(raft_narration::conditions::START_WRITING).unwrap();
+            let node = old.cluster().leader().unwrap();
+            let settings = raft_narration::topology::disks::SLOW;
+            old.act(Action::SetDisk { node, settings }).unwrap();
+            old.advance_to(after(3_000));
+            let mut new = old.clone();
+            new.seek(after(700));
+            let to = NodeId(node.0 % 5 + 1);
+            new.act(Action::Transfer { node, to }).unwrap();
+            new.advance_to(after(3_000));
+            let opened = Run::open(&old.recording()).unwrap();
+            let difference = walk(DifferenceSearch::new(&new, &opened), 1_000).unwrap();
+            assert_eq!(difference.at(), after(700));
+            assert_eq!(Some(difference), walk(DifferenceSearch::new(&new, &old), 1_000));
+        }
     }
 
     #[test]
