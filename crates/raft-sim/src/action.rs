@@ -331,7 +331,7 @@ pub enum Action {
         /// The request as typed, such as `add x 2`.
         command: String,
     },
-    /// Like [`Action::KeepWriting`], but any long wait is an [outage](crate::traffic::Outage), with or without a retry.
+    /// Like [`Action::KeepWriting`], but the journal tells of a long wait with or without a retry.
     MeasureWrites {
         /// The time from an answer to the next write.
         pause: Micros,

@@ -242,7 +242,7 @@ pub enum EventKind {
         /// The outcome that the Raft core reported.
         outcome: Outcome,
     },
-    /// The client has waited too long for a confirmation: an [`Outage`](crate::traffic::Outage) has begun.
+    /// The client has waited unusually long for a confirmation. Not every [`Outage`](crate::traffic::Outage) has this event.
     WritesStalled {
         /// When it began to wait.
         since: Instant,

@@ -29,7 +29,7 @@ pub(super) enum Writing {
     Adaptive,
     /// `KeepWriting`.
     Steady,
-    /// `MeasureWrites`: a long wait is an outage, and a retry is none.
+    /// `MeasureWrites`: the journal has events for a long wait, and none for a retry.
     Measured,
 }
 
@@ -52,7 +52,7 @@ pub(super) struct Traffic {
     latency: Micros,
     /// `false` after `StartWriting`, whose recordings depend on an outage counting as latency.
     ignores_outages: bool,
-    /// Whether `outages` are recorded, or else `retry_outages`.
+    /// Whether `outages` records the events of an outage, or else `retry_outages`.
     is_measured: bool,
     outages: Outages,
     retry_outages: RetryOutages,
@@ -154,7 +154,6 @@ impl Cluster {
 
     fn resume_writing(&mut self, cause: EventId) {
         self.traffic.split.end_rest();
-        self.restart_retry_outage_clock();
         self.send_routine_write(cause);
     }
 

@@ -188,8 +188,14 @@ impl Run {
         self.recount_checkpoint_bytes();
         let broken = self.present.violations().filter(|(id, _)| *id < event).count();
         Arc::make_mut(&mut self.timeline).forget_after(place, stamp.at, broken);
-        Arc::make_mut(&mut self.writes).forget_from(event);
+        let elected_at = self.elected_at();
+        Arc::make_mut(&mut self.writes).forget_from(&self.present, event, elected_at);
         self.seen = place;
+    }
+
+    /// The time of the first leader.
+    fn elected_at(&self) -> Option<Instant> {
+        self.timeline.reigns.first().map(|reign| reign.from)
     }
 
     /// Plays up to an instant, including all events and recorded actions at that instant. Does nothing if the
@@ -363,7 +369,7 @@ impl Run {
         let since = std::mem::replace(&mut self.first_unseen_event, self.present.journal().end());
         Arc::make_mut(&mut self.timeline).update_from(&self.present, place, since);
         if self.present.has_routine_writes() {
-            let elected_at = self.timeline.reigns.first().map(|reign| reign.from);
+            let elected_at = self.elected_at();
             Arc::make_mut(&mut self.writes).update_from(&self.present, since, elected_at);
         }
         self.events_before_action

@@ -1,8 +1,7 @@
 //! History of a run's routine writes, for its timeline.
 
-use crate::action::Action;
 use crate::cluster::Cluster;
-use crate::cluster::journal::{EventKind, Record};
+use crate::cluster::journal::EventKind;
 use crate::id::EventId;
 use raft::{Instant, Term};
 
@@ -27,19 +26,14 @@ struct Confirmation {
 }
 
 /// A time in which the client that keeps writing waited, and no write was confirmed. It lasts at least
-/// [`OUTAGE_MIN`](crate::traffic::OUTAGE_MIN), and either twice as long as one of the two waits before it, or
-/// another node ends it. The wait for the first leader is no outage.
-///
-/// That is the rule of [`Action::MeasureWrites`]. After the other actions that begin the writing, an outage needs a
-/// timeout or a refusal, and counts from the previous confirmation.
+/// [`OUTAGE_MIN`](crate::traffic::OUTAGE_MIN), and twice as long as the messages of a write take on the quickest
+/// link. The wait for the first leader is no outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
     /// When the first write that waits was sent, or the previous confirmation if that is later.
     pub from: Instant,
     /// The next confirmation, or the end of the writing. `None` if the outage lasts to the end of the run.
     pub to: Option<Instant>,
-    stalled: EventId,
-    resumed: Option<EventId>,
 }
 
 impl Writes {
@@ -64,42 +58,31 @@ impl Writes {
     /// Adds the events from `first` on. `elected_at` is the time of the run's first leader.
     pub(super) fn update_from(&mut self, cluster: &Cluster, first: EventId, elected_at: Option<Instant>) {
         for record in cluster.journal().since(first) {
-            match record.what {
-                EventKind::Answered {
-                    submission, entry, ..
-                } if cluster.is_routine(submission) => {
-                    self.confirm(Confirmation {
-                        event: record.id,
-                        at: record.at,
-                        term: entry.term,
-                    });
-                }
-                EventKind::WritesStalled { since } if elected_at.is_some_and(|at| at <= since) => {
-                    if self.outages.len() == OUTAGES_MAX {
-                        self.outages.remove(0);
-                    }
-                    self.outages.push(Outage {
-                        from: since,
-                        to: None,
-                        stalled: record.id,
-                        resumed: None,
-                    });
-                }
-                EventKind::WritesResumed { .. } => self.end_outage(record),
-                EventKind::Acted(Action::StopWriting) | EventKind::Unknown { .. }
-                    if !cluster.has_outage() =>
-                {
-                    self.end_outage(record);
-                }
-                _ => {}
+            if let EventKind::Answered {
+                submission, entry, ..
+            } = record.what
+                && cluster.is_routine(submission)
+            {
+                self.confirm(Confirmation {
+                    event: record.id,
+                    at: record.at,
+                    term: entry.term,
+                });
             }
         }
+        self.end_with_latest_outage(cluster, elected_at);
     }
 
-    fn end_outage(&mut self, record: &Record) {
-        if let Some(outage) = self.outages.last_mut().filter(|outage| outage.to.is_none()) {
-            outage.to = Some(record.at);
-            outage.resumed = Some(record.id);
+    /// Makes the cluster's latest outage the last one here.
+    fn end_with_latest_outage(&mut self, cluster: &Cluster, elected_at: Option<Instant>) {
+        let latest =
+            (cluster.latest_outage()).filter(|outage| elected_at.is_some_and(|at| at <= outage.from));
+        let earlier =
+            (self.outages).partition_point(|outage| latest.is_some_and(|latest| outage.from < latest.from));
+        self.outages.truncate(earlier);
+        self.outages.extend(latest);
+        if self.outages.len() > OUTAGES_MAX {
+            self.outages.remove(0);
         }
     }
 
@@ -115,15 +98,10 @@ impl Writes {
         self.confirmations.push(write);
     }
 
-    /// Discards the events from `first` on.
-    pub(super) fn forget_from(&mut self, first: EventId) {
+    /// Discards the events from `first` on, and the outages that `cluster` has not had yet.
+    pub(super) fn forget_from(&mut self, cluster: &Cluster, first: EventId, elected_at: Option<Instant>) {
         self.confirmations.retain(|write| write.event < first);
-        self.outages.retain(|outage| outage.stalled < first);
-        if let Some(outage) = self.outages.last_mut()
-            && outage.resumed >= Some(first)
-        {
-            (outage.to, outage.resumed) = (None, None);
-        }
+        self.end_with_latest_outage(cluster, elected_at);
     }
 }
 

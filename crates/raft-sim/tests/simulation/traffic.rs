@@ -122,7 +122,7 @@ fn writes_resume_soon_after_a_new_leader_is_elected() {
             panic!("seed {seed}: {:?}", run.writes().outages())
         };
         let to = outage.to.unwrap();
-        assert_eq!(run.writes().confirmed(outage.from, to, 9).len(), 2);
+        assert_eq!(run.writes().confirmed(outage.from, to, 9).len(), 1);
         delays_ms.push(to.since(run.timeline().reigns.last().unwrap().from).0 / 1_000);
     }
     delays_ms.sort_unstable();

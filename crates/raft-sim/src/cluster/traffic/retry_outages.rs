@@ -1,6 +1,6 @@
-//! The outages of `StartWriting` and `KeepWriting`, which begin with a timeout or a refusal.
+//! The events of an outage after `StartWriting` and `KeepWriting`, which begin with a timeout or a refusal.
 //!
-//! They miss a slow write. But stored links and lessons name events by their numbers, so these records must stay as they are.
+//! They miss a slow write. But stored links and lessons name events by their numbers, so these records must stay where they are.
 
 use crate::cluster::Cluster;
 use crate::cluster::journal::{Causes, EventKind};
@@ -9,32 +9,21 @@ use raft::Instant;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct RetryOutages {
-    /// Time of the latest confirmation, or of the start of the writing.
-    served_at: Instant,
-    /// The `WritesStalled` event of the current outage.
-    pub(super) stalled: Option<EventId>,
+    /// The `WritesStalled` event of the current outage, and the start of its wait.
+    stalled: Option<(EventId, Instant)>,
 }
 
 impl Cluster {
-    /// A time without any write is no outage.
-    pub(super) const fn restart_retry_outage_clock(&mut self) {
-        if self.traffic.retry_outages.stalled.is_none() {
-            self.traffic.retry_outages.served_at = self.now;
-        }
-    }
-
     pub(super) fn begin_retry_outage(&mut self, causes: Causes) {
-        let RetryOutages { served_at, stalled } = self.traffic.retry_outages;
-        if stalled.is_none() && !self.traffic.is_measured {
-            let what = EventKind::WritesStalled { since: served_at };
-            self.traffic.retry_outages.stalled = Some(self.record(None, what, causes));
+        if self.traffic.retry_outages.stalled.is_none() && !self.traffic.is_measured {
+            let since = self.waiting_since().unwrap_or(self.now);
+            let event = self.record(None, EventKind::WritesStalled { since }, causes);
+            self.traffic.retry_outages.stalled = Some((event, since));
         }
     }
 
     pub(super) fn end_retry_outage(&mut self, event: EventId) {
-        let outages = &mut self.traffic.retry_outages;
-        let since = std::mem::replace(&mut outages.served_at, self.now);
-        if let Some(stalled) = outages.stalled.take() {
+        if let Some((stalled, since)) = self.traffic.retry_outages.stalled.take() {
             let what = EventKind::WritesResumed { since };
             self.record(None, what, Causes::from_iter([stalled, event]));
         }

@@ -129,7 +129,6 @@ impl Cluster {
             Phase::FirstWrite => match self.ready_leader().filter(|_| is_free) {
                 Some(leader) => {
                     self.traffic.split.phase = Phase::Rest;
-                    self.restart_retry_outage_clock();
                     let request = set(SPLIT_KEY, VALUES.1 + self.traffic.split.offset);
                     let submission = self.add_submission(request, leader);
                     self.send_until_answered(submission, leader, AskReason::Told, cause);

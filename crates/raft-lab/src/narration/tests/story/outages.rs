@@ -15,16 +15,13 @@ use std::collections::BTreeMap;
 #[derive(Debug)]
 struct Request {
     sent: Instant,
-    /// The time of the answer, and its sender.
-    confirmed: Option<(Instant, Option<NodeId>)>,
+    confirmed: Option<Instant>,
 }
 
 /// What a client's own log would have.
 #[derive(Default)]
 struct Requests {
     all: BTreeMap<SubmissionId, Request>,
-    /// The sender of the latest message that has arrived.
-    sender: Option<NodeId>,
     next: EventId,
 }
 
@@ -38,15 +35,14 @@ impl Requests {
                     confirmed: None,
                 });
             }
-            EventKind::Delivered(packet) => self.sender = packet.name.from.node(),
             EventKind::Answered { submission, .. } => {
-                self.all.get_mut(&submission).unwrap().confirmed = Some((record.at, self.sender));
+                self.all.get_mut(&submission).unwrap().confirmed = Some(record.at);
             }
             _ => {}
         }
     }
 
-    /// From the first write that waits until the next that is confirmed, if that is unusually long.
+    /// From the first write that waits until the next that is confirmed, if that takes 200 ms.
     fn outages(&self) -> Vec<(Instant, Option<Instant>)> {
         let confirmations = self
             .all
@@ -55,22 +51,18 @@ impl Requests {
         let mut confirmations = Vec::from_iter(confirmations);
         confirmations.sort();
         let mut outages = Vec::new();
-        let mut earlier = vec![0, 0];
-        let mut previous = ((Instant::ZERO, None), None);
-        for ((to, leader), id) in confirmations {
-            let ((confirmed_at, former), newest) = previous;
+        let mut previous = (Instant::ZERO, None);
+        for (to, id) in confirmations {
+            let (confirmed_at, newest) = previous;
             // A write that a later one has overtaken waits only if its client still asks for it.
             let waits = |(other, request): &(&SubmissionId, &Request)| {
-                Some(**other) > newest || request.confirmed.is_some_and(|(at, _)| at > confirmed_at)
+                Some(**other) > newest || request.confirmed.is_some_and(|at| at > confirmed_at)
             };
             let from = self.all.iter().find(waits).unwrap().1.sent.max(confirmed_at);
-            let wait = to.since(from).0;
-            let is_unusual = earlier.iter().rev().take(2).any(|earlier| wait >= 2 * earlier);
-            if wait >= 200_000 && (is_unusual || leader != former) {
+            if to.since(from).0 >= 200_000 {
                 outages.push((from, Some(to)));
             }
-            earlier.push(wait);
-            previous = ((to, leader), newest.max(Some(id)));
+            previous = (to, newest.max(Some(id)));
         }
         outages
     }
@@ -184,4 +176,47 @@ fn caption_tells_the_sum_of_the_outages_that_one_cut_link_causes() {
         longest_series = longest_series.max(outages.len());
     }
     assert!(longest_series >= 3);
+}
+
+/// The run has begun its writes with an action whose events tell only of a retry.
+#[test]
+fn old_link_has_the_outages_of_its_requests() {
+    const LINK: &str =
+        "run=Ac6Qr-IsASwA0_8DsYABAwAAAAAqG_PErWv48ngCh74BACqAgALAuALktNkCAAcGAQK8v6UFAA&event=8821";
+    let recording = raft_sim::link::Link::from_fragment(LINK).unwrap().recording;
+    let mut run = Run::open(&recording).unwrap();
+    let mut requests = Requests::default();
+    for tenths in 1..=recording.end.at.0.div_ceil(100_000) {
+        run.advance_to(Instant(tenths * 100_000).min(recording.end.at));
+        let records = run.cluster().journal().since(requests.next);
+        records.for_each(|record| requests.note(record));
+    }
+    assert_eq!(run.cluster().fingerprint(), recording.fingerprint);
+    let marked = Vec::from_iter(
+        run.writes()
+            .outages()
+            .iter()
+            .map(|outage| (outage.from, outage.to)),
+    );
+    let mut expected = requests.outages();
+    expected.retain(|(from, _)| *from >= run.timeline().reigns[0].from);
+    assert_eq!(marked, expected);
+    assert_eq!(marked.len(), 3, "{marked:?}");
+}
+
+#[test]
+fn action_in_the_past_forgets_the_later_outages() {
+    let mut visit = Visit::writing(settings());
+    let before = visit.run.cluster().now();
+    visit.act(Action::Stop { node: A }, 1_500);
+    let from = visit.run.writes().outages()[0].from;
+    visit.run.seek(from.plus(Micros::from_millis(230)));
+    visit.run.act(Action::MendAll).unwrap();
+    assert_eq!(
+        visit.run.writes().outages(),
+        [raft_sim::traffic::Outage { from, to: None }]
+    );
+    visit.run.seek(before);
+    visit.run.act(Action::MendAll).unwrap();
+    assert_eq!(visit.run.writes().outages(), []);
 }
