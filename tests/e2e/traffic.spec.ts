@@ -204,7 +204,7 @@ test("a comparison shows the whole cost of each run, and one envelope for a writ
   await lab.pauseAfter(1_000);
   await lab.choose("what-if-pre-vote");
   await lab.choose("compare");
-  const cost = page.locator('[data-side="other"] .pane-head').getByText(/no writes for/);
+  const cost = page.locator('[data-side="other"] .pane-head').getByText(/\d+ writes?, .*outage/);
   expect(await cost.evaluate((line) => line.scrollWidth - line.clientWidth), "pixels that are cut off").toBe(0);
   const envelope = '[data-side="other"] [data-message][data-cargo="uncommitted"]';
   await lab.stepUntil("body", envelope);

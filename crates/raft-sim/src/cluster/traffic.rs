@@ -42,6 +42,8 @@ pub(super) struct Traffic {
     pending: Option<PendingWrite>,
     /// Value of the latest write.
     value: i64,
+    /// The number of confirmed writes, routine or not.
+    confirmed: u64,
     /// All routine submissions, as ranges from first to last.
     submissions: SortedMap<SubmissionId, SubmissionId>,
     /// Values to which a user has set the key of the routine writes.
@@ -140,6 +142,12 @@ impl Cluster {
         !self.traffic.submissions.is_empty()
     }
 
+    /// Returns the number of writes that were confirmed so far, routine or not.
+    #[must_use]
+    pub const fn confirmed_writes(&self) -> u64 {
+        self.traffic.confirmed
+    }
+
     pub(super) fn start_writing(&mut self, pause: Micros, writing: Writing, event: EventId) {
         let traffic = &mut self.traffic;
         traffic.ignores_outages = writing != Writing::Adaptive;
@@ -207,6 +215,7 @@ impl Cluster {
     ) {
         let write = self.traffic.pending.take_if(|write| write.submission == settled);
         if let Some((leader, _)) = served_by {
+            self.traffic.confirmed += 1;
             self.end_wait(settled, leader, event);
         }
         self.abandon_wait_if_idle();

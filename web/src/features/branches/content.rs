@@ -84,7 +84,7 @@ pub fn differs(run: &Run, other: &Run) -> String {
     format!("{text}, {}", variant_name(variant))
 }
 
-/// Describes the outages that a run has had so far. `None` if its client has not been writing.
+/// Describes the confirmed writes and the outages that a run has had so far. `None` if its client has not been writing.
 pub fn cost(run: &Run) -> Option<String> {
     let now = run.cluster().now();
     let outages = run
@@ -93,11 +93,13 @@ pub fn cost(run: &Run) -> Option<String> {
         .iter()
         .take_while(|outage| outage.from <= now);
     let lengths = outages.map(|outage| Some(outage.to.filter(|to| *to <= now)?.since(outage.from).0));
-    run.cluster().has_routine_writes().then(|| match lengths.sum() {
+    let outages = match lengths.sum() {
         None => texts::WRITES_WAIT.into(),
         Some(0) => texts::NO_OUTAGE.into(),
-        Some(total) => texts::no_writes(&hundredths(Micros(total))),
-    })
+        Some(total) => texts::outage(&hundredths(Micros(total))),
+    };
+    let writes = texts::confirmed_writes(run.cluster().confirmed_writes());
+    (run.cluster().has_routine_writes()).then(|| format!("{writes}, {outages}"))
 }
 
 #[cfg(test)]
@@ -118,9 +120,10 @@ mod tests {
         run.advance_to(Instant(4_000_000));
         let outage = run.writes().outages()[0];
         let length = hundredths(outage.to.unwrap().since(outage.from));
-        assert_eq!(cost(&run).unwrap(), format!("no writes for {length}"));
+        let writes = run.writes().confirmed(Instant::ZERO, run.end(), usize::MAX).len();
+        assert_eq!(cost(&run).unwrap(), format!("{writes} writes, {length} outage"));
         run.seek(Instant(1_500_000));
-        assert_eq!(cost(&run).unwrap(), "no outage");
+        assert_eq!(cost(&run).unwrap(), "4 writes, no outage");
     }
 
     #[test]

@@ -72,9 +72,15 @@ pub fn identical_until(at: &str) -> String {
 
 pub const NOTHING_MORE: Text = Text::new("no more news", "nichts Neues mehr");
 pub const NO_OUTAGE: Text = Text::new("no outage", "kein Ausfall");
-pub const WRITES_WAIT: Text = Text::new("writes have stopped", "das Schreiben stockt");
-pub fn no_writes(total: &str) -> String {
-    say!("no writes for {total}", "{total} kein Schreibzugriff")
+pub const WRITES_WAIT: Text = Text::new("in an outage", "gerade Ausfall");
+pub fn outage(total: &str) -> String {
+    say!("{total} outage", "{total} Ausfall")
+}
+pub fn confirmed_writes(count: u64) -> String {
+    match count {
+        1 => say!("1 write", "1 bestätigt"),
+        _ => say!("{count} writes", "{count} bestätigt"),
+    }
 }
 
 pub const ACTIVE: Text = Text::new("active", "aktiv");

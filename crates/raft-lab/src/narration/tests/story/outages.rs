@@ -220,3 +220,41 @@ fn action_in_the_past_forgets_the_later_outages() {
     visit.run.act(Action::MendAll).unwrap();
     assert_eq!(visit.run.writes().outages(), []);
 }
+
+#[test]
+fn equal_waits_for_a_slow_disk_are_all_outages_so_a_cure_has_fewer() {
+    let mut slow = Run::new(settings(), 0x2a).unwrap();
+    slow.advance_to(Instant(2_000_000));
+    let settings = raft_narration::topology::disks::SLOW;
+    slow.act(raft_narration::conditions::START_WRITING).unwrap();
+    slow.act(Action::SetDisk { node: A, settings }).unwrap();
+    slow.advance_to(Instant(2_695_000));
+    let mut cured = slow.clone();
+    cured.act(Action::Transfer { node: A, to: B }).unwrap();
+    for run in [&mut slow, &mut cured] {
+        run.advance_to(Instant(7_000_000));
+        let dots = run.writes().confirmed(Instant::ZERO, run.end(), usize::MAX);
+        assert_eq!(run.cluster().confirmed_writes(), dots.len() as u64);
+    }
+    let ended = |run: &Run| {
+        run.writes()
+            .outages()
+            .iter()
+            .filter(|outage| outage.to.is_some())
+            .count() as u64
+    };
+    assert_eq!(ended(&slow), slow.cluster().confirmed_writes());
+    assert_eq!(ended(&cured), 3);
+    assert!(cured.cluster().confirmed_writes() > slow.cluster().confirmed_writes() + 10);
+}
+
+#[test]
+fn equal_waits_on_slow_links_are_no_outages() {
+    let mut visit = Visit::idle(settings());
+    visit.act(raft_narration::conditions::START_WRITING, 500);
+    for action in preset_named("WAN").actions(visit.run.cluster()) {
+        visit.act(action, 0);
+    }
+    visit.play(2_000);
+    assert_eq!(visit.run.writes().outages(), []);
+}
