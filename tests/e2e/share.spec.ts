@@ -37,7 +37,7 @@ test("the embed code is shown in a field when there is no clipboard", long, asyn
   await arrange(lab);
   await lab.share("copy-embed");
   const field = page.locator('[data-field="link"]');
-  await expect(field).toHaveValue(/^<iframe src="[^"]+\?embed=1#run=[\w-]+&amp;event=\d+"/);
+  await expect(field).toHaveValue(/^<iframe src="[^"]+\?embed=1#run=[\w-]+&amp;event=\d+(&amp;at=\d+)?"/);
   await expect(field).toHaveAccessibleName("Embed code");
 });
 

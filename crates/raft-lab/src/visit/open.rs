@@ -536,7 +536,7 @@ impl Visit {
         self.lab.end_opening();
         if let Some(event) = event.filter(|_| !is_return) {
             self.lab.go_to_event(event);
-            self.runs.show_linked_step(&mut self.lab);
+            self.runs.show_linked_moment(&mut self.lab);
         }
     }
 }

@@ -244,7 +244,7 @@ impl Runs {
             let title = challenge.title.plain(language());
             lab.notify(texts::solves_challenge(&title, moves, challenge.par));
         }
-        self.show_linked_step(lab);
+        self.show_linked_moment(lab);
         if let Some((note, shows_step)) = self.of_source.take() {
             lab.change(|parts, _| parts.history.show_opened_note(note));
             if shows_step {
@@ -254,10 +254,13 @@ impl Runs {
         lab.play(self.autoplay.unwrap_or(false));
     }
 
-    /// Shows the latest event as a step, if the link asks for that.
-    pub(super) fn show_linked_step(&self, lab: &mut Lab) {
-        if self.link.as_deref().is_some_and(Link::shows_step) {
+    /// Shows the latest event as a step, or a later instant, if the link asks for that.
+    pub(super) fn show_linked_moment(&self, lab: &mut Lab) {
+        let Some(link) = &self.link else { return };
+        if Link::shows_step(link) {
             lab.show_step();
+        } else if let Some(at) = Link::instant_in(link).filter(|at| *at > lab.now()) {
+            lab.seek(at);
         }
     }
 

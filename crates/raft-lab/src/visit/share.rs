@@ -13,7 +13,7 @@ use raft_sim::link::{Link, LinkError};
 /// What a link leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject<'a> {
-    /// The run on the stage, at its current event.
+    /// The run on the stage, at its current instant.
     Run,
     Summary,
     /// The run in which an edit does harm, with its strip.
@@ -102,8 +102,11 @@ impl Visit {
         let (recording, event) = (lab.recording(), lab.event());
         let link = Link { recording, event }.to_fragment_with(lab.history().note());
         let mut link = link.map_err(|error| notice(&error))?;
+        let last = lab.cluster().journal().last();
         if lab.shown_step().is_some() {
             link += Link::STEP;
+        } else if last.is_some_and(|last| last.at < lab.now()) {
+            link = link + Link::AT + &lab.now().0.to_string();
         }
         // Only with the user's own challenge can another page judge the moves.
         if let (Some(_), Place::Lesson(LessonLink { text, .. })) =

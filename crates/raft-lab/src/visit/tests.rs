@@ -158,6 +158,38 @@ fn own_note_survives_a_reload_and_an_action_in_the_plain_run_and_in_that_of_a_li
 }
 
 #[test]
+fn link_copied_between_two_events_opens_at_its_instant() {
+    let mut tab = Tab::open("", "lab");
+    tab.change(|visit| {
+        visit.lab.act(Action::Stop { node: NodeId(5) });
+        visit.lab.advance_to(Instant(2_000_000));
+        visit.lab.seek(Instant(1_234_567));
+        visit.lab.play(false);
+        visit.runs.changed(&mut visit.lab);
+    });
+    let moment = |tab: &Tab| (tab.visit.lab.now(), tab.visit.lab.event());
+    let copied = moment(&tab);
+    let link = tab.visit.link(share::Subject::Run).unwrap();
+    assert_eq!(moment(&Tab::open("", &link)), copied);
+
+    tab.change(|visit| visit.lab.seek(Instant(500_000)));
+    tab.type_address(&link);
+    assert_eq!(moment(&tab), copied, "in a tab that has the run");
+
+    let (without_instant, _) = link.split_once(Link::AT).unwrap();
+    let earlier = moment(&Tab::open("", without_instant));
+    assert!(earlier.0 < copied.0 && earlier.1 == copied.1);
+    for (micros, expected) in [
+        ("1", earlier.0),
+        ("soon", earlier.0),
+        ("99000000000", Instant(2_000_000)),
+    ] {
+        let edited = Tab::open("", &[without_instant, Link::AT, micros].concat());
+        assert_eq!(edited.visit.lab.now(), expected, "{micros}");
+    }
+}
+
+#[test]
 fn reload_keeps_the_step_and_the_note() {
     let mut tab = Tab::open("", "lab");
     tab.change(|visit| {

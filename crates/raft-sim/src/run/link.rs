@@ -1,4 +1,4 @@
-//! Link to a run: `PAGE#run=BYTES&event=123&note=TEXT`. This module reads and writes the part after the `#`.
+//! Link to a run: `PAGE#run=BYTES&event=123&note=TEXT&at=456`. This module reads and writes the part after the `#`.
 //! BYTES is the result of [`Recording::to_bytes`] in URL-safe base64.
 //!
 //! Unknown parts are refused, because a part from a newer version of Raftarium could change the meaning of
@@ -7,6 +7,7 @@
 use super::recording::{Recording, ReplayError};
 use crate::id::EventId;
 use base64ct::{Base64UrlUnpadded, Encoding};
+use raft::Instant;
 
 /// The content of a link: a run, and the event to show.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +35,7 @@ pub enum LinkError {
     NoRun,
     /// The link has an unknown or repeated part.
     #[error(
-        "the link has a part {name:?}; it can only have run, event, note, lesson, step and strip, each once"
+        "the link has a part {name:?}; it can only have run, event, at, note, lesson, step and strip, each once"
     )]
     Part {
         /// The name of the part, shortened.
@@ -108,6 +109,8 @@ impl Link {
     pub const NOTE_MAX: usize = 200;
     /// Ends a link whose event the page shows as a step.
     pub const STEP: &str = "&step";
+    /// Begins the part with the instant to show, in microseconds, if time has passed since the event.
+    pub const AT: &str = "&at=";
 
     /// Returns the part after the `#`.
     ///
@@ -156,6 +159,14 @@ impl Link {
         link.trim().split('&').any(|part| part == &Self::STEP[1..])
     }
 
+    /// Returns the instant after its event at which a link asks the page to show the run.
+    #[must_use]
+    pub fn instant_in(link: &str) -> Option<Instant> {
+        let mut parts = link.trim().split(['#', '&']);
+        let micros = parts.find_map(|part| part.strip_prefix(&Self::AT[1..]))?;
+        micros.parse().ok().map(Instant)
+    }
+
     /// Returns the address of a page with this link after the `#`. If `page` already has text after a `#`,
     /// that text is replaced.
     ///
@@ -197,13 +208,15 @@ impl Link {
     pub fn from_fragment(fragment: &str) -> Result<Self, LinkError> {
         let fragment = fragment.strip_prefix('#').unwrap_or(fragment);
         check_length(fragment)?;
-        let [mut run, mut note, mut lesson, mut step, mut strip] = [None; 5];
+        let [mut run, mut at, mut note, mut lesson, mut step, mut strip] = [None; 6];
         let mut event = None;
         for part in fragment.split('&').filter(|part| !part.is_empty()) {
             let (name, value) = part.split_once('=').unwrap_or((part, ""));
             let once = match name {
                 "run" => run.replace(value).is_none(),
                 "event" => event.replace(parse_event(value)?).is_none(),
+                // The page then lets time pass after the event.
+                "at" => at.replace(value).is_none(),
                 "note" => note.replace(value).is_none(),
                 // The challenge that the run solves, which only the page reads.
                 "lesson" => lesson.replace(value).is_none(),

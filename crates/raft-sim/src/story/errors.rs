@@ -253,7 +253,7 @@ impl Localized for LinkError {
             Self::NoRun => "dieser Link enthält keinen Lauf: Nach dem # fehlt run=".into(),
             Self::Part { name } => {
                 format!(
-                    "der Link hat einen Teil „{name}“; möglich sind nur run, event, note, lesson, step und strip, je einmal"
+                    "der Link hat einen Teil „{name}“; möglich sind nur run, event, at, note, lesson, step und strip, je einmal"
                 )
             }
             Self::Event { found } => {
