@@ -58,7 +58,7 @@ fn leader_whose_disk_takes_seconds_or_stalls_steps_down() {
             visit.assert_told(&[
                 "only once its own disk has it.",
                 "Here a leader steps down after 1000 ms of that.",
-                "steps down. Its disk has stalled.",
+                "steps down. Its disk has not finished a write in time.",
                 "is leader of term",
                 "Writes resumed after 1.",
                 "disk costs the client nothing.",

@@ -111,7 +111,11 @@ fn reason_to_step_down(why: RoleReason, is_disrupted: bool) -> String {
             "Er hat zu lange nicht von einer Mehrheit gehört",
         )
         .to_owned(),
-        RoleReason::DiskStalled { .. } => Text::new("Its disk has stalled", "Seine Platte hängt").to_owned(),
+        RoleReason::DiskStalled { .. } => Text::new(
+            "Its disk has not finished a write in time",
+            "Seine Platte hat einen Schreibvorgang nicht rechtzeitig beendet",
+        )
+        .to_owned(),
         RoleReason::Removed => {
             Text::new("It is no longer a voter", "Er ist nicht mehr stimmberechtigt").to_owned()
         }

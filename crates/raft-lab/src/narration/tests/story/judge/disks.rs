@@ -35,7 +35,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         let overdue = c.facts.0.timing_of(node).heartbeat_interval.0 / 1_000 + c.number(0);
         c.facts.0.settings().limits.disk_stall.0 / 1_000 == c.number(0) && since.is_some_and(|since| c.facts.0.now().since(since).0 / 1_000 <= overdue)
     })),
-    (Trouble, "Its disk has stalled", |c| c.subject(|node| {
+    (Trouble, "Its disk has not finished a write in time", |c| c.subject(|node| {
         c.facts.events(node).any(|event| matches!(event, Event::RoleChanged { why: RoleReason::DiskStalled { .. }, .. }))
     })),
 
