@@ -175,6 +175,17 @@ mod tests {
     }
 
     #[test]
+    fn split_after_a_cut_leaves_two_groups() {
+        for (a, b) in (1..=5).flat_map(|a| (a + 1..=5).map(move |b| (NodeId(a), NodeId(b)))) {
+            let mut lab = with_leader(5);
+            lab.toggle_link(a, b);
+            Command::SplitNetwork.run(&mut lab);
+            let sides = raft_narration::topology::islands::islands(lab.run());
+            assert_eq!(sides.len(), 2, "{sides:?}");
+        }
+    }
+
+    #[test]
     fn even_cluster_is_split_in_half() {
         for nodes in [4, 6] {
             let mut lab = with_leader(nodes);
