@@ -2,6 +2,7 @@
 
 use crate::Lab;
 use crate::narration::notices::Offer;
+use crate::texts::moments_stay_in;
 use raft_narration::conditions::rule::{Rule, current_settings};
 use raft_narration::conditions::texts;
 use raft_narration::conditions::variant::Variant;
@@ -77,6 +78,7 @@ fn replay_with_switched(lab: &mut Lab, mut recording: Recording, switched: &[(Ru
 /// Replays a recording up to the current instant, and keeps the old run as a branch. The notice begins with `remark`.
 pub(super) fn replay(lab: &mut Lab, recording: &Recording, switched: &[(Rule, bool)], remark: Option<Text>) {
     let (here, playing, old_variant) = (lab.now(), lab.playing(), Variant::of(lab.cluster()));
+    let with_moments = Some(lab.branches().current()).filter(|_| !lab.history().moments().is_empty());
     let played = match play_again(recording) {
         Ok(played) => played,
         Err(error) => return lab.show_error(&error),
@@ -110,6 +112,9 @@ pub(super) fn replay(lab: &mut Lab, recording: &Recording, switched: &[(Rule, bo
     );
     if let Some(remark) = remark {
         summary = format!("{remark} {summary}");
+    }
+    if let Some(left) = with_moments.filter(|_| lab.history().moments().is_empty()) {
+        summary = format!("{summary} {}", moments_stay_in(&lab.branches().name(left)));
     }
     // A run in which nothing has happened is not kept.
     let way_back: &[Offer] = match lab.branches().previous() {

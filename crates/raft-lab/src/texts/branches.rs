@@ -52,6 +52,13 @@ pub(crate) fn run_begun(old: Option<&str>, same_seed: bool, conditions_kept: Opt
     )
 }
 
+pub(crate) fn moments_stay_in(name: &str) -> String {
+    say!(
+        "Your moments stay in \u{201c}{name}\u{201d}.",
+        "Deine Momente bleiben in \u{201e}{name}\u{201c}."
+    )
+}
+
 pub fn switched(name: &str) -> String {
     say!(
         "You are viewing \u{201c}{name}\u{201d}.",

@@ -174,3 +174,19 @@ fn scene_with_a_moment_stays_as_a_branch() {
     lab.switch_back();
     assert_eq!(lab.history().moments().len(), 1);
 }
+
+#[test]
+fn change_of_variant_names_the_branch_that_has_the_moments() {
+    let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
+    lab.advance_to(Instant(1_000_000));
+    assert!(lab.change(|parts, _| parts.history.keep_moment("A leads.")));
+    crate::actions::variant::choose(
+        &mut lab,
+        raft_narration::conditions::variant::Variant::Figure2Only,
+    );
+    let notice = &lab.notice().unwrap().text;
+    assert!(
+        notice.ends_with("Your moments stay in \u{201c}run 1\u{201d}."),
+        "{notice}"
+    );
+}
