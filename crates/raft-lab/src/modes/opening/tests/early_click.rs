@@ -9,16 +9,17 @@ use crate::narration::tests::story::judge::tally::Tally;
 use raft_sim::raft::random::mix;
 
 /// Words of the first sentences, in their order.
-const SENTENCES: [&str; 7] = [
+const SENTENCES: [&str; 8] = [
     "First, the nodes elect",
     "asks the others for their votes",
     "It needs three of the five votes",
     "heartbeats",
+    "Each node keeps a log",
     "Every write goes through the leader",
     "It stays dashed until",
     "It now survives",
 ];
-const CLIENT_SENTENCE: usize = 5;
+const CLIENT_SENTENCE: usize = 6;
 /// A cut link of the first leader, and a write that overtakes its election.
 const RARE_VISITS: [u64; 3] = [103, 118, 111];
 /// Three minutes.
@@ -65,7 +66,7 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
         .iter()
         .any(|words| lab.caption().says.contains(words));
     let mut has_election = sentence >= 4;
-    let mut has_commit = sentence == 7;
+    let mut has_commit = sentence == 8;
     let mut has_failover = false;
     for number in 0..FRAMES_MAX {
         let (caption, leader) = (lab.caption(), lab.cluster().leader());
@@ -76,7 +77,7 @@ fn visit(seed: u64, frames: &[u64], prints: bool) -> Vec<String> {
         has_commit |= caption.says == "x=5 is committed.";
         has_failover |= announces && stopped_leader.is_some();
         said = said + &caption.says + &caption.why;
-        if has_failover && has_commit && said.contains(SENTENCES[6]) {
+        if has_failover && has_commit && said.contains(SENTENCES[7]) {
             break;
         }
         if accepts && number % 20 == 0 && lab.is_invited() {
@@ -114,7 +115,7 @@ fn opening_goes_on_after_any_early_click() {
         Some(seed) => vec![seed],
         None => (0..TARGETS)
             .chain(RARE_VISITS)
-            .chain(sweep::sample(TARGETS..TARGETS * 2 * 8))
+            .chain(sweep::sample(TARGETS..TARGETS * 2 * 9))
             .collect(),
     };
     let frames = frames_of_sentences();
@@ -134,7 +135,7 @@ fn page_waits_for_a_visitor_who_has_stopped_most_nodes() {
     assert_eq!(invitation(&lab).unwrap().label(), "Restart all");
     lab.accept_invitation();
     assert_ne!(lab.caption().says, "Too few nodes are running.");
-    play_until(&mut lab, |lab| lab.caption().why.contains(SENTENCES[6]));
+    play_until(&mut lab, |lab| lab.caption().why.contains(SENTENCES[7]));
     play_until(&mut lab, |lab| {
         matches!(invitation(lab), Some(Invitation::StopLeader(_)))
     });

@@ -72,11 +72,11 @@ fn log(lab: &Lab, node: NodeId) -> Vec<String> {
 }
 
 #[test]
-fn two_crowns_come_within_90_seconds_and_the_ending_within_120() {
+fn two_crowns_come_within_90_seconds_and_the_ending_within_100() {
     let shown = watch(&mut first_visit(Speed::AUTO));
     let crowns = shown.iter().position(|one| one.crowns == 2).unwrap();
-    assert!(crowns < 15 && shown[crowns].first_frame <= 900);
-    assert!(shown.len() <= 20 && shown.last().unwrap().first_frame <= 1_200);
+    assert!(crowns < 16 && shown[crowns].first_frame <= 900);
+    assert!(shown.len() <= 21 && shown.last().unwrap().first_frame <= 1_000);
 }
 
 #[test]
@@ -121,6 +121,7 @@ fn each_stage_has_its_sentences_while_their_messages_move() {
             Some(MessageKind::RequestVoteReply),
         ),
         (Stage::Elect, "A is the leader.", Some(MessageKind::Heartbeat)),
+        (Stage::Write, "Each node keeps a log.", None),
         (Stage::Write, "A client sends x=5 to A.", None),
         (
             Stage::Write,
