@@ -77,7 +77,7 @@ test("a slow disk shows on the ring and in the settings, until Repair all undoes
   const slider = lab.command("flush");
   await expect(slider).toHaveAttribute("aria-valuetext", /^2.200.ms$/);
   await dragSlider(slider, Number(await slider.getAttribute("max")));
-  await expect(page.locator(".label .fact", { hasText: /^disk.5000.ms$/ })).toHaveCount(5);
+  await expect(page.locator(".label .fact", { hasText: /^disk.5\.0.s$/ })).toHaveCount(5);
   await lab.command("repair-all").click();
   await expect(page.locator("[data-faulty-disk]")).toHaveCount(0);
 });

@@ -40,10 +40,7 @@ pub fn with_unit(number: f64, unit: &str) -> String {
     }
 }
 
-/// From this many microseconds on, a duration is given in seconds.
-const SECONDS_FROM: u64 = 10_000_000;
-
-/// Formats a duration, such as `900 µs`, `1.2 ms`, `143 ms` or `61.5 s`.
+/// Formats a duration, such as `900 µs`, `1.2 ms`, `143 ms`, `1.25 s` or `61.5 s`.
 pub fn span(span: Micros) -> String {
     match span.0 {
         0..1_000 => format!("{} \u{b5}s", span.0),
@@ -51,19 +48,15 @@ pub fn span(span: Micros) -> String {
             let (whole, rest, point) = (span.0 / 1_000, span.0 % 1_000 / 100, language().point());
             format!("{whole}{point}{rest} ms")
         }
-        1_000..SECONDS_FROM => format!("{} ms", span.0 / 1_000),
+        1_000..1_000_000 => format!("{} ms", span.0 / 1_000),
+        1_000_000..10_000_000 if !span.0.is_multiple_of(100_000) => hundredths(span),
         _ => tenths(span),
     }
 }
 
-/// Formats a range of durations. Both ends have the same unit if both last seconds: `6.0 s – 12.0 s`.
+/// Formats a range of durations, such as `6.0 s – 12.0 s`.
 pub fn span_range([min, max]: [Micros; 2]) -> String {
-    let start = if max.0 >= SECONDS_FROM && min.0 >= 1_000_000 {
-        tenths(min)
-    } else {
-        span(min)
-    };
-    format!("{start}\u{a0}\u{2013} {}", span(max))
+    format!("{}\u{a0}\u{2013} {}", span(min), span(max))
 }
 
 fn tenths(span: Micros) -> String {
@@ -130,6 +123,8 @@ mod tests {
         assert_eq!(span(Micros(143_700)), "143 ms");
         assert_eq!(span(Micros(1_250)), "1.2 ms");
         assert_eq!(span(Micros(900)), "900 \u{b5}s");
+        assert_eq!(span(Micros(1_254_000)), "1.25 s");
+        assert_eq!(span(Micros(5_000_000)), "5.0 s");
         assert_eq!(span(Micros(61_500_000)), "61.5 s");
         let range = |millis: [u64; 2]| span_range(millis.map(Micros::from_millis));
         assert_eq!(range([150, 300]), "150 ms\u{a0}\u{2013} 300 ms");

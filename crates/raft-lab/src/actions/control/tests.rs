@@ -72,12 +72,12 @@ fn new_timeouts_are_announced_and_apply_at_once() {
     let follower = lab.cluster().node_ids().find(|node| *node != leader).unwrap();
     choose_preset(&mut lab, preset_named("WAN"));
     let text = lab.notice().unwrap().text.clone();
-    let expected = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
+    let expected = "1.0 s\u{a0}\u{2013} 2.0 s, previously 150 ms\u{a0}\u{2013} 300 ms";
     assert!(text.contains(expected), "{text}");
     choose_preset(&mut lab, preset_named("Flaky"));
     let text = lab.notice().unwrap().text.clone();
     assert!(
-        text.contains("150 ms\u{a0}\u{2013} 300 ms, previously 1000 ms"),
+        text.contains("150 ms\u{a0}\u{2013} 300 ms, previously 1.0 s"),
         "{text}"
     );
     choose_preset(&mut lab, preset_named("LAN"));

@@ -57,7 +57,7 @@ fn leader_whose_disk_takes_seconds_or_stalls_steps_down() {
             watch(&mut visit, fault(leader), 3_000);
             visit.assert_told(&[
                 "only once its own disk has it.",
-                "Here a leader steps down after 1000 ms of that.",
+                "Here a leader steps down after 1.0 s of that.",
                 "steps down. Its disk has not finished a write in time.",
                 "is leader of term",
                 "Writes resumed after 1.",

@@ -181,7 +181,11 @@ fn parse(clause: &str) -> Option<(Claim, Words)> {
                 .iter()
                 .zip(0..)
                 .find(|(word, _)| word.eq_ignore_ascii_case(gap));
-            if let Some(number) = word.map(|(_, number)| number).or(gap.parse().ok()) {
+            if let Some(number) = word
+                .map(|(_, number)| number)
+                .or(gap.parse().ok())
+                .or_else(|| millis(gap))
+            {
                 words.numbers.push(number);
             } else if gap.contains(['=', '+', ':']) || gap.starts_with("del ") {
                 words.commands.push(gap.to_owned());
@@ -199,13 +203,24 @@ fn parse(clause: &str) -> Option<(Claim, Words)> {
     KNOWN.with_borrow_mut(|known| known.entry(clause.to_owned()).or_insert_with(find).clone())
 }
 
-/// In a pattern, `N` is a node, `NS` one or more, `#` a number, and `CMD` a command.
+fn millis(span: &str) -> Option<u64> {
+    match span
+        .strip_suffix(" s")
+        .and_then(|seconds| seconds.split_once('.'))
+    {
+        Some((whole, part)) => format!("{whole}{part:0<3}").parse().ok(),
+        None => span.strip_suffix(" ms")?.parse().ok(),
+    }
+}
+
+/// In a pattern, `N` is a node, `NS` one or more, `#` a number, `SPAN` a duration, and `CMD` a command.
 fn compile(pattern: &str) -> Regex {
-    let gap = Regex::new(r"\b(NS|N|CMD|PRESET)\b|#|\(").unwrap();
+    let gap = Regex::new(r"\b(NS|N|CMD|PRESET|SPAN)\b|#|\(").unwrap();
     let pattern = gap.replace_all(pattern, |found: &regex_lite::Captures| match &found[0] {
         "N" => "([A-K])".to_owned(),
         "NS" => "([A-K](?:(?:, | and )[A-K])*)".to_owned(),
         "CMD" => r"(\w+[=+]\d+|\w+:\d+→\d+|del \w+)".to_owned(),
+        "SPAN" => r"(\d+ ms|\d+\.\d+ s)".to_owned(),
         "PRESET" => {
             let names = PRESETS.iter().map(|preset| preset.name.of(Language::English));
             format!("(?:{})", Vec::from_iter(names).join("|"))

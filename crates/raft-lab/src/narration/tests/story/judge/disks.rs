@@ -13,15 +13,15 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "You changed (N's disk|# disks)", |c| disks_are(c, |node| c.facts.0.disk_settings(node) != Some(c.facts.0.settings().disk))),
     (Plain, "You stalled (N's disk|# disks)|N's disk stalls|# disks stall|Nothing more is saved there", |c| disks_are(c, |node| c.facts.0.is_stalled(node))),
     (Plain, "You got (N's disk|# disks) working again|What was waiting is saved now", |c| disks_are(c, |node| !c.facts.0.is_stalled(node))),
-    (Effect, "Saving takes #.ms|N's disk takes #.ms for each write", |c| disks_are(c, |node| flush_micros(c, node) / 1_000 == c.number(0))),
-    (Effect, "# disks take #.ms for each write", |c| c.facts.nodes(|node| flush_micros(c, node) / 1_000 == c.number(1)).len() as u64 >= c.number(0)),
+    (Effect, "Saving takes SPAN|N's disk takes SPAN for each write", |c| disks_are(c, |node| flush_micros(c, node) / 1_000 == c.number(0))),
+    (Effect, "# disks take SPAN for each write", |c| c.facts.nodes(|node| flush_micros(c, node) / 1_000 == c.number(1)).len() as u64 >= c.number(0)),
 
     // A leader's disk.
     (Effect, "N confirms a write only once its own disk has it", |c| {
         let status = c.facts.0.node(c.node(0)).unwrap().status;
         c.facts.leads(c.node(0)) && c.facts.0.entry(c.node(0), status.applied).is_none_or(|entry| entry.durable)
     }),
-    (Effect, "N's slow disk makes each write take #.ms or more", |c| {
+    (Effect, "N's slow disk makes each write take SPAN or more", |c| {
         let since = last_change(c, c.node(0));
         let mut later = c.facts.0.submissions().filter(|write| write.since > since);
         c.facts.leads(c.node(0)) && is_faulty(c, c.node(0)) && later.all(|write| match write.state {
@@ -30,7 +30,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         })
     }),
     (Leader, "Heartbeats need no disk, so N (stays leader|still leads)", |c| c.facts.leads(c.node(0))),
-    (Plain, "Here a leader steps down after #.ms of that", |c| c.subject(|node| {
+    (Plain, "Here a leader steps down after SPAN of that", |c| c.subject(|node| {
         let since = c.facts.0.node(node).unwrap().status.writes_since;
         let overdue = c.facts.0.timing_of(node).heartbeat_interval.0 / 1_000 + c.number(0);
         c.facts.0.settings().limits.disk_stall.0 / 1_000 == c.number(0) && since.is_some_and(|since| c.facts.0.now().since(since).0 / 1_000 <= overdue)
