@@ -285,7 +285,7 @@ impl BoardSvg {
                 .collect()
         };
         let has_other_colours = hues::separate(&table.neighbouring_terms());
-        let moved = table.shows_progress() != self.table.shows_progress()
+        let moved = (table.shows_progress(), table.disks) != (self.table.shows_progress(), self.table.disks)
             || (&table.hidden, table.progress_signs) != (&self.table.hidden, self.table.progress_signs)
             || (&table.answers, table.followed) != (&self.table.answers, self.table.followed)
             || grid != self.grid

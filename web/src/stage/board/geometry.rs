@@ -12,6 +12,8 @@ const HALF_CELL_GAP: f64 = 2.5;
 const HALF_TILE_GAP: f64 = 1.5;
 /// The height that a row gives to the leader's view of it.
 const PROGRESS_LINE_HEIGHT: f64 = 10.0;
+/// The height of the disk's line, which lies between the cells and the leader's view.
+const DISK_LINE_HEIGHT: f64 = 4.0;
 /// The part of a fold's column for the entries before those of a log, or after them.
 const MISSING_SHARE: f64 = 0.35;
 /// The part of a row's height that an entry keeps while the one that it has replaced is shown.
@@ -92,14 +94,20 @@ impl Geometry<'_> {
         let own_island = island(rows.get(at));
         let islands = island(rows.last()) + 1;
         let (top, bottom) = self.grid.row(lines, all_extra_lines, own_island, islands);
-        let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
-        let bottom = bottom - if has_line { PROGRESS_LINE_HEIGHT } else { 0.0 };
+        let bottom = bottom - self.progress_height().unwrap_or(0.0);
         Rect::new(
             self.grid.left + self.half_gap(),
             top,
             self.grid.cells().right - self.half_gap(),
             bottom,
         )
+    }
+
+    /// The height below a row's cells that ends with the leader's view. `None` if that has no line of its own.
+    pub(super) fn progress_height(&self) -> Option<f64> {
+        let disk = if self.table.disks { DISK_LINE_HEIGHT } else { 0.0 };
+        let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
+        has_line.then_some(PROGRESS_LINE_HEIGHT + disk)
     }
 
     /// The part of a node's row that has entries, or the first cell of an empty row.

@@ -57,8 +57,8 @@ type Mark = (f64, Option<f64>);
 pub(super) fn draw(backdrop: &Element, head: &RowHeader, geometry: &Geometry) {
     let Some(progress) = head.progress else { return };
     let group = add(backdrop, "g", "progress");
-    let has_room = geometry.grid.has_room_below_cells();
-    let y = geometry.row(head.node).bottom + if has_room { 7.0 } else { 3.0 };
+    let below = geometry.progress_height().map_or(3.0, |height| height - 3.0);
+    let y = geometry.row(head.node).bottom + below;
     for (sign, text, (x, label)) in marks(progress, geometry) {
         let path = format!("M{} {}{sign}", decimal(x, 1), decimal(y, 1));
         set(&add(&group, "path", ""), "d", &path);
