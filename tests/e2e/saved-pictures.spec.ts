@@ -212,3 +212,20 @@ test("a printed history has all entries, and its pale cells are paler than the f
     });
   expect(await lightness("uncommitted")).toBeGreaterThan((await lightness("known")) + 20);
 });
+
+test("a saved picture has the note, and that of a table has no variant and no hint", async ({ lab, page }) => {
+  const saved = async () => (await download(page, () => lab.choose("save-svg"))).bytes.toString().match(/<title>.*/s)![0];
+  await lab.open({ seed: "7", speed: "1" });
+  await lab.leader();
+  await lab.command("share").click();
+  await page.locator('[data-field="note"]').pressSequentially("Watch <B>");
+  await page.keyboard.press("Escape");
+  expect(await saved()).toContain("Watch &lt;B&gt;");
+
+  await page.goto("./#logs");
+  await page.getByRole("button", { name: "Who can win?" }).click();
+  await expect(page.locator(".caption-why")).toContainText("Choose an answer");
+  const table = await saved();
+  expect(table).toContain("A majority is 4.");
+  expect(table).not.toMatch(/Choose|extensions|Figure 2/);
+});

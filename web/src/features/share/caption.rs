@@ -11,8 +11,8 @@ const TOP_MARGIN: f64 = 16.0;
 const MARGIN: f64 = 16.0;
 /// The height of a line, relative to the font size.
 const LINE_HEIGHT: f64 = 1.35;
-/// The font size of a rule, in pixels.
-const RULE_SIZE: f64 = 14.0;
+/// The font size of a remark, in pixels.
+const REMARK_SIZE: f64 = 14.0;
 /// The share of a line that its text may take. The program that shows the picture may have a wider font.
 const FILLED_MAX: f64 = 0.96;
 
@@ -56,14 +56,15 @@ pub struct Line {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Caption {
     /// The area of the picture, in pixels of the stage. It includes the lines at the bottom, and its size
-    /// depends on no text but the rules.
+    /// depends on no text but the remarks.
     pub view: Rect,
     pub lines: Vec<Line>,
 }
 
 impl Caption {
-    /// Lays out the texts below the part of the stage that is drawn. `rules` are those that are off or rewritten.
-    pub fn of(drawn: Rect, [what, why, when]: [&str; 3], rules: &str, measure: Measure) -> Self {
+    /// Lays out the texts below the part of the stage that is drawn. `remarks` has a line for the note, and
+    /// one for each rule that is off or rewritten.
+    pub fn of(drawn: Rect, [what, why, when]: [&str; 3], remarks: &str, measure: Measure) -> Self {
         let narrow = drawn.width() < NARROW_BELOW_WIDTH;
         let (big, small, rows) = if narrow {
             (16.0, 12.0, 2.0)
@@ -100,15 +101,15 @@ impl Caption {
             }
             y = bottom + 3.0;
         }
-        let room = width / RULE_SIZE;
-        for rule in rules.lines() {
-            for text in break_lines(rule, room, &|text| measure(text, Face::Bold)) {
-                y += RULE_SIZE * LINE_HEIGHT;
+        let room = width / REMARK_SIZE;
+        for remark in remarks.lines() {
+            for text in break_lines(remark, room, &|text| measure(text, Face::Bold)) {
+                y += REMARK_SIZE * LINE_HEIGHT;
                 lines.push(Line {
                     kind: LineKind::Title,
                     text,
                     y,
-                    size: RULE_SIZE,
+                    size: REMARK_SIZE,
                 });
             }
         }

@@ -18,6 +18,7 @@ use crate::ui::geometry::Rect;
 use crate::ui::widgets::select_all;
 use raft_lab::Lab;
 use raft_lab::command::Command;
+use raft_lab::modes::given::texts::without_hint;
 use raft_lab::modes::presentation::Panel;
 use raft_lab::narration::notices::Notice;
 use raft_lab::visit::Visit;
@@ -270,14 +271,14 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
     let scene = Scene::of(lab, motion);
     let term = scene.nodes.iter().map(|node| node.term).max().unwrap_or(0);
     let variant = variant_name(Variant::of(lab.cluster()));
-    let sentences = [
-        shown_text(".caption-says, .course-caption").unwrap_or_default(),
-        shown_text(".caption-why, [data-facts]").unwrap_or_default(),
-        format!(
-            "{} \u{b7} {variant}",
-            texts::moment(lab.cluster().seed(), &seconds(lab.now()), term)
-        ),
-    ];
+    let says = shown_text(".caption-says, .course-caption").unwrap_or_default();
+    let why = shown_text(".caption-why, [data-facts]").unwrap_or_default();
+    let moment = texts::moment(lab.cluster().seed(), &seconds(lab.now()), term);
+    // The answers about a table of logs depend on no seed, time or variant.
+    let when = match lab.presentation().panel {
+        Panel::Editor => String::new(),
+        _ => format!("{moment} \u{b7} {variant}"),
+    };
     let layout = stage.layout();
     let (both, board) = (layout.areas.network.and(layout.areas.board), layout.areas.board);
     let drawn = match lab.presentation().panel {
@@ -290,13 +291,8 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
         ),
         _ => Rect::new(0.0, both.top, layout.size.width, both.bottom),
     };
-    let rules = lab.changed_rules().join("\n");
-    let caption = Caption::of(
-        drawn,
-        sentences.each_ref().map(String::as_str),
-        &rules,
-        fonts::width,
-    );
+    let remarks = [lab.history().note().to_owned(), lab.changed_rules().join("\n")].join("\n");
+    let caption = Caption::of(drawn, [&says, without_hint(&why), &when], &remarks, fonts::width);
     Some((picture::svg(stage.sheets(), &caption)?, caption))
 }
 

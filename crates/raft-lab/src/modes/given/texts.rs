@@ -31,6 +31,27 @@ pub(crate) const PROOF_FAILED: Text = Text::new(
     "The run that shows this could not be played. That is a fault of Raftarium: please report it with this address.",
     "Der Lauf, der das zeigt, ließ sich nicht abspielen. Das ist ein Fehler von Raftarium: Bitte melde ihn mit dieser Adresse.",
 );
+
+const CHOOSE_ANSWER: Text = Text::new(
+    "Choose an answer to watch it happen.",
+    "Wähle eine Antwort, um zuzusehen.",
+);
+const CHOOSE_ANY_ENTRY: Text = Text::new(
+    "Choose any entry to see more.",
+    "Wähle einen Eintrag, um mehr zu sehen.",
+);
+const CHOOSE_ENTRY: Text = Text::new(
+    "Choose an entry to see why it is safe, or how it gets lost.",
+    "Wähle einen Eintrag, um zu sehen, warum er sicher ist oder wie er verloren geht.",
+);
+
+/// Returns the second line of a caption without its hint to choose something.
+pub fn without_hint(why: &str) -> &str {
+    let hints = [CHOOSE_ANSWER, CHOOSE_ANY_ENTRY, CHOOSE_ENTRY];
+    let rest = hints.iter().find_map(|hint| why.strip_suffix(hint.now()));
+    rest.unwrap_or(why).trim_end()
+}
+
 fn row(table: &Table, node: NodeId) -> Option<&Row> {
     table
         .nodes()
@@ -56,11 +77,8 @@ pub(crate) fn winners(candidates: &[Candidate], needed: u32) -> (String, String)
             "{others} oder {last} kann gewinnen."
         ),
     };
-    let why = say!(
-        "A majority is {needed}. Choose an answer to watch it happen.",
-        "Die Mehrheit liegt bei {needed}. Wähle eine Antwort, um zuzusehen."
-    );
-    (says, why)
+    let why = say!("A majority is {needed}.", "Die Mehrheit liegt bei {needed}.");
+    (says, format!("{why} {CHOOSE_ANSWER}"))
 }
 
 /// Says who votes for a candidate, and why the others do not.
@@ -137,19 +155,16 @@ pub(crate) fn safe(table: &Table, terms: &[Term]) -> (String, String) {
     };
     let mut logs = table.rows().iter().map(|row| &row.terms);
     let why = if logs.all(|log| terms.starts_with(log)) {
-        Text::new("There is no entry to lose.", "Kein Eintrag kann verloren gehen.")
+        say!("There is no entry to lose.", "Kein Eintrag kann verloren gehen.")
     } else if !table.doomed_entries().is_empty() {
-        Text::new(
-            "No future leader can have a crossed-out entry. Choose any entry to see more.",
-            "Durchkreuzte Einträge kann kein künftiger Leader haben. Wähle einen Eintrag, um mehr zu sehen.",
+        say!(
+            "No future leader can have a crossed-out entry. {CHOOSE_ANY_ENTRY}",
+            "Durchkreuzte Einträge kann kein künftiger Leader haben. {CHOOSE_ANY_ENTRY}"
         )
     } else {
-        Text::new(
-            "Choose an entry to see why it is safe, or how it gets lost.",
-            "Wähle einen Eintrag, um zu sehen, warum er sicher ist oder wie er verloren geht.",
-        )
+        CHOOSE_ENTRY.into()
     };
-    (says, why.into())
+    (says, why)
 }
 
 pub(crate) fn branch_name(proof: Proof) -> String {

@@ -55,7 +55,7 @@ fn rules_get_room_of_their_own_and_keep_their_size() {
     assert!(
         lines
             .iter()
-            .all(|line| line.size >= RULE_SIZE && line.y < view.bottom)
+            .all(|line| line.size >= REMARK_SIZE && line.y < view.bottom)
     );
 }
 
