@@ -118,6 +118,8 @@ test("two versions of a lecture are told apart, and deleting one takes a second 
   await lab.pause();
   await page.keyboard.press("*");
   await lab.command("share").click();
+  await write(page, "lesson-title", "Week 7: how a leader is elected, and why only one");
+  await expect(page.getByText("A text has at most 40 characters.")).toBeVisible();
   await write(page, "lesson-title", "Week 7");
   await expect(field(page, "lesson-title")).toHaveValue("Week 7");
   await page.reload();

@@ -11,6 +11,7 @@ pub use crate::i18n::members::*;
 pub use crate::i18n::panels::*;
 pub use crate::i18n::stage::*;
 pub use raft_narration::i18n::*;
+use raft_sim::say;
 
 pub const NAME: &str = "Raftarium";
 
@@ -21,6 +22,13 @@ pub const TITLE: Text = Text::new(
 
 pub const YES: Text = Text::new("yes", "ja");
 pub const NO: Text = Text::new("no", "nein");
+
+pub fn text_is_full(most: usize) -> String {
+    say!(
+        "A text has at most {most} characters.",
+        "Ein Text hat höchstens {most} Zeichen."
+    )
+}
 
 pub const LANGUAGE: Text = Text::new("Language", "Sprache");
 /// Each language with its code, and its name in that language.

@@ -1,6 +1,6 @@
 //! Controls that many panels share: switches, sliders and text fields.
 
-use crate::i18n::Text;
+use crate::i18n::{Text, text_is_full};
 use raft_narration::format::with_unit;
 use wasm_bindgen::JsCast;
 use web_sys::{
@@ -124,10 +124,11 @@ pub struct TextFieldProps {
 #[component]
 pub fn TextField(props: &TextFieldProps) -> Html {
     let draft = use_draft(props.value.clone(), props.onchange.clone());
-    let remark = props
-        .remark
-        .as_ref()
-        .map(|remark| remark.emit(draft.shown.clone()));
+    // The browser counts the same units.
+    let reached = (props.max_length).filter(|max| draft.shown.encode_utf16().count() >= *max);
+    let remark = (props.remark.as_ref())
+        .and_then(|remark| remark.emit(draft.shown.clone()))
+        .or_else(|| reached.map(text_is_full));
     let onchange = props.onchange.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let text = input(&event).map(|input| input.value());
@@ -140,7 +141,7 @@ pub fn TextField(props: &TextFieldProps) -> Html {
         <input class="field" type="text" data-field={props.name} value={draft.shown} aria-label={props.label.clone()}
                placeholder={props.placeholder.clone()} maxlength={props.max_length.map(|max| max.to_string())}
                {oninput} onchange={draft.commit.reform(|_: Event| ())} />
-        if let Some(remark) = remark { <p class="field-remark" role="status">{ for remark }</p> }
+        <p class="field-remark" role="status">{ for remark }</p>
     </> }
 }
 

@@ -73,10 +73,8 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
 
 /// Says what a lesson will leave out of this text.
 fn limit(text: &str) -> Option<String> {
-    match excess_words(text) {
-        0 => (text.chars().count() >= TEXT_CHARS_MAX).then(|| words::text_is_full(TEXT_CHARS_MAX)),
-        excess => Some(words::too_many_words(excess, Caption::WORDS_MAX)),
-    }
+    let excess = excess_words(text);
+    (excess > 0).then(|| words::too_many_words(excess, Caption::WORDS_MAX))
 }
 
 /// Renders the note for people who open the link. The note takes room from the stage, so it has a button

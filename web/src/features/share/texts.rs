@@ -150,13 +150,6 @@ pub fn too_many_words(excess: usize, most: usize) -> String {
     )
 }
 
-pub fn text_is_full(most: usize) -> String {
-    say!(
-        "A text has at most {most} characters.",
-        "Ein Text hat höchstens {most} Zeichen."
-    )
-}
-
 pub fn no_more_moments(most: usize) -> String {
     say!(
         "A lesson has at most {most} moments.",
