@@ -336,9 +336,9 @@ pub enum Action {
         /// The time from an answer to the next write.
         pause: Micros,
     },
-    /// Like [`Action::Submit`], but the request is *pinned*: it goes to another node only after a refusal, and never after a
-    /// timeout. So it can be lost. No other request waits for it. If no answer follows a heal or a restart within two
-    /// election timeouts, its outcome is unknown.
+    /// Like [`Action::Submit`], but the request is *pinned*: it goes on only to a leader that a refusal names. So it can be
+    /// lost. No other request waits for it. Two election timeouts after a heal or a restart, the client gives up, unless the
+    /// node is down or reaches no majority.
     SubmitTo {
         /// The first node that is asked.
         node: NodeId,

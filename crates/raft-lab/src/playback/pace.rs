@@ -8,7 +8,7 @@ use raft_narration::story::feed::Feed;
 use raft_narration::topology::running::Voters;
 use raft_sim::{
     Cluster, Endpoint, Fingerprint, Instant, MessageKind, MessageView, Micros, Observed, PacketKind, Place,
-    Role, Run, Running,
+    Role, Run, Running, SubmissionView,
 };
 use std::collections::VecDeque;
 
@@ -276,8 +276,8 @@ pub(crate) fn only_timers_run(cluster: &Cluster) -> bool {
         PacketKind::Request(write) | PacketKind::Answer(write) if is_retried(write) => false,
         _ => will_arrive(message),
     };
-    let is_between_writes =
-        || cluster.is_writing() && cluster.submissions().all(|one| one.state.is_settled());
+    let is_open = |one: SubmissionView| !one.state.is_settled() && !cluster.is_pinned(one.id);
+    let is_between_writes = || cluster.is_writing() && !cluster.submissions().any(is_open);
     has_only_followers(cluster)
         || !(is_between_writes() || cluster.messages().any(|message| is_work(&message)))
 }

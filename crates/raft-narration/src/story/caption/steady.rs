@@ -136,9 +136,12 @@ fn is_retried_across_split(cluster: &Cluster, leader: NodeId, write: &EntryView)
     });
     let is_across = |node| !(sides.iter()).any(|side| side.contains(&leader) && side.contains(&node));
     let text = write.text.to_string();
-    let mut retried = (cluster.submissions())
-        .filter(|one| one.attempts > 1 && !cluster.is_routine(one.id) && !cluster.is_pinned(one.id));
-    retried.any(|one| is_across(one.node) && one.command.to_string() == text)
+    let same = cluster
+        .submissions()
+        .filter(|one| one.command.to_string() == text);
+    same.last().is_some_and(|one| {
+        one.attempts > 1 && is_across(one.node) && !cluster.is_routine(one.id) && !cluster.is_pinned(one.id)
+    })
 }
 
 /// Returns the last write in a replaced leader's log of which no leader has committed a copy from that log.

@@ -507,7 +507,10 @@ impl Command {
             End::Unknown if self.sender == Sender::PinnedClient => LineContent {
                 subject: CLIENT.into(),
                 says: texts::gives_up(&self.name),
-                why: texts::OUTCOME_NOT_TOLD.into(),
+                why: match self.answer {
+                    Some(Response::Refused { from, leader: None }) => texts::knows_no_leader(from),
+                    _ => texts::OUTCOME_NOT_TOLD.into(),
+                },
                 ..content
             },
             End::Unknown => LineContent {
@@ -537,7 +540,8 @@ impl Command {
     /// Describes a request that has not reached a leader yet.
     fn in_flight_content(&self, network: &Network) -> LineContent {
         let (node, runs) = (self.node, network.runs(self.node));
-        let is_stuck = !runs && self.sender == Sender::PinnedClient;
+        let is_pinned = self.sender == Sender::PinnedClient;
+        let is_stuck = !runs && is_pinned;
         let why = match (self.answer, self.again) {
             _ if is_stuck => format!("{}. {}", texts::does_not_run(node), texts::ASKS_NO_OTHER),
             _ if !runs => texts::does_not_run(node),
@@ -546,6 +550,7 @@ impl Command {
             (Some(Response::Refused { from, leader }), _) if leader == Some(node) => {
                 texts::named_leader(from, node)
             }
+            (Some(Response::Refused { from, leader: None }), _) if is_pinned => texts::knows_no_leader(from),
             (Some(Response::Refused { from, leader }), _) => texts::refused(from, leader),
             (None, Some(AskReason::NoAnswer)) => texts::NO_ANSWER.into(),
             _ if self.reads && network.leads(node).is_some() && !network.reaches_majority(node) => {

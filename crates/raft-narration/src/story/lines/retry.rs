@@ -140,7 +140,8 @@ impl Attempts {
                 let is_silent = *why == AskReason::NoAnswer;
                 let across_to = Some(*node).filter(|node| !network.are_together(before, *node));
                 let retry = Some(across_to.map_or(Retry::Ordinary, |_| Retry::AcrossSplit));
-                if (is_silent || self.first_leader.is_some()) && retry > self.told_retry {
+                let is_news = is_silent || self.first_leader.is_some() || across_to.is_some();
+                if is_news && retry > self.told_retry {
                     self.told_retry = retry;
                     self.is_in_doubt = true;
                     return Some(retried(&self.name, before, is_silent, across_to));

@@ -257,12 +257,14 @@ impl Cluster {
         };
         tracked.state = SubmissionState::Refused { hint };
         let asked = tracked.node;
+        let is_pinned = tracked.is_pinned;
         let hint = hint.filter(|leader| *leader != asked && leader.0 <= nodes);
         if self.routine_refused(submission, asked, hint, event) {
             return;
         }
         match hint {
             Some(leader) => self.ask(submission, leader, AskReason::Hint, Causes::one(event)),
+            None if is_pinned => self.give_up(submission, event),
             None => self.schedule_retry(
                 submission,
                 self.now.plus(NO_LEADER_BACKOFF),

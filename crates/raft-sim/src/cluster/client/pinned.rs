@@ -80,7 +80,7 @@ impl Cluster {
         tracked.is_pinned.then_some(tracked.node)
     }
 
-    /// Returns `true` if the node is down, or still has the request while another node is down or cut off from it.
+    /// Returns `true` if the node is down, or still has the request and reaches no majority.
     fn is_held_up(&self, submission: SubmissionId, node: NodeId) -> bool {
         let is_down = |node| self.running(node) != Some(Running::Running);
         let is_away =
@@ -94,6 +94,8 @@ impl Cluster {
             | PendingRequest::Read { submission: own, .. } => *own == submission,
             PendingRequest::Change => false,
         });
-        is_down(node) || has_request && self.ids().any(is_away)
+        let members = self.configuration();
+        let reached = members.voters().iter().filter(|voter| !is_away(**voter));
+        is_down(node) || has_request && reached.count() < members.majority()
     }
 }

@@ -116,6 +116,54 @@ fn write_for_a_leader_that_is_split_off_is_lost_in_sight() {
 }
 
 #[test]
+fn write_for_a_node_that_knows_no_leader_stays_on_its_side() {
+    for mut typist in Typist::both() {
+        let node = typist.follower();
+        typist.lab.partition(&[node], None);
+        typist.watch(1_500);
+        typist.send("set k 1", Recipient::Node(node), 500);
+        typist.act(Action::MendAll, 1_500);
+        assert_eq!(typist.values("k"), [None; 5]);
+        assert!(typist.request("set k 1").state.is_settled());
+        typist.assert_told("rejects it and cannot say who leads.");
+    }
+}
+
+#[test]
+fn write_for_an_old_leader_ends_after_the_heal_although_another_node_is_down() {
+    for mut typist in Typist::both() {
+        let node = typist.follower();
+        typist.act(Action::Stop { node }, 10);
+        typist.lab.partition(&[typist.leader], None);
+        typist.send("set k 1", Recipient::Node(typist.leader), 1_500);
+        typist.act(Action::MendAll, 1_500);
+        assert!(typist.request("set k 1").state.is_settled());
+    }
+}
+
+#[test]
+fn second_try_for_a_chosen_node_is_not_taken_for_the_earlier_retry() {
+    for mut typist in Typist::both() {
+        for is_chosen in [false, true] {
+            let leader = typist.lab.cluster().leader().unwrap();
+            typist.lab.partition(&[leader], None);
+            let to = [Recipient::Leader, Recipient::Node(leader)][usize::from(is_chosen)];
+            submit(&mut typist.lab, "set k 1", to);
+            // The judge cannot tell two writes with the same text apart.
+            let mut captions = String::new();
+            for _ in 0..400 {
+                (typist.lab).advance_to(typist.lab.now().plus(Micros::from_millis(5)));
+                let caption = typist.lab.caption();
+                captions = captions + &caption.says + &caption.why;
+            }
+            assert_eq!(captions.contains("across the split"), !is_chosen);
+            typist.lab.act(Action::MendAll);
+            (typist.lab).advance_to(typist.lab.now().plus(Micros::from_millis(1_000)));
+        }
+    }
+}
+
+#[test]
 fn writes_for_a_stopped_node_hold_up_nothing_and_end_unknown_after_its_restart() {
     for mut typist in Typist::both() {
         let node = typist.follower();

@@ -69,6 +69,7 @@ pub(super) fn does_not_run(node: NodeId) -> String {
     say!("{node} is not running", "{node} läuft nicht")
 }
 pub(super) fn refused(from: NodeId, leader: Option<NodeId>) -> String {
+    let rejects = knows_no_leader(from);
     let from = node_name(from);
     match leader.map(node_name) {
         Some(leader) => say!(
@@ -76,10 +77,17 @@ pub(super) fn refused(from: NodeId, leader: Option<NodeId>) -> String {
             "{from} ist nicht der Leader und verweist auf {leader}"
         ),
         None => say!(
-            "{from} rejects it and cannot say who leads, so the client will try the next node",
-            "{from} lehnt ab und kann keinen Leader nennen, also versucht der Client den nächsten Knoten"
+            "{rejects}, so the client will try the next node",
+            "{rejects}, also versucht der Client den nächsten Knoten"
         ),
     }
+}
+pub(super) fn knows_no_leader(from: NodeId) -> String {
+    let from = node_name(from);
+    say!(
+        "{from} rejects it and cannot say who leads",
+        "{from} lehnt ab und kann keinen Leader nennen"
+    )
 }
 pub(super) fn forwards(from: NodeId, leader: NodeId) -> String {
     let (from, leader) = (node_name(from), node_name(leader));

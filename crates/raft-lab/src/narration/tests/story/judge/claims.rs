@@ -199,7 +199,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Effect, "(A|The|A second) client sends CMD to N|The client sends CMD again", |c| is_open(c, c.command())),
     (Plain, "N is not running", |c| !c.facts.runs(c.node(0))),
     (Plain, "N is not the leader and points to N|N named N as the leader", |c| has_sent_away(c, c.node(0))),
-    (Plain, "N rejects it and cannot say who leads, so the client will try the next node", |c| has_sent_away(c, c.node(0))),
+    (Plain, "N rejects it and cannot say who leads(, so the client will try the next node)?", |c| has_sent_away(c, c.node(0))),
     (Plain, "(The last node|N) did not answer in time|N could not confirm it|Only a leader can accept it", |c| is_open(c, c.command())),
     (Effect, "N copies CMD to the others", |c| c.facts.leads(c.node(0)) && c.facts.has(c.node(0), c.command())),
     (Plain, "It is committed once N knows that # of the # store it", counts_majority),
