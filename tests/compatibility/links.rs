@@ -386,6 +386,17 @@ fn enqueued() -> Recording {
     })
 }
 
+fn finished_writes() -> Recording {
+    played(Settings::default().for_traffic(), 0x2a, |then| {
+        let pause = raft_sim::traffic::PAUSE;
+        let cluster = then(1_500, vec![Action::MeasureWrites { pause }]);
+        let node = cluster.leader().expect("a leader");
+        then(200, vec![Action::Stop { node }]);
+        let command = "set n 1000".to_owned();
+        then(1_500, vec![Action::FinishWriting, Action::Enqueue { command }]);
+    })
+}
+
 fn measured_writes() -> Recording {
     played(Settings::default().for_traffic(), 0x2a, |then| {
         let pause = raft_sim::traffic::PAUSE;
@@ -554,6 +565,12 @@ fn new_links() -> Vec<NewLink> {
             "pinned",
             "one write for a chosen node is replaced, and another gets no answer",
             pinned(),
+            None,
+        ),
+        (
+            "finished-writes",
+            "a typed write waits for the last routine write",
+            finished_writes(),
             None,
         ),
         (

@@ -345,6 +345,8 @@ pub enum Action {
         /// The request as typed, such as `set k 1`.
         command: String,
     },
+    /// Like [`Action::StopWriting`], but an [`Action::Enqueue`] waits for the routine write that is still open.
+    FinishWriting,
 }
 
 impl Action {

@@ -7,7 +7,7 @@ use crate::Lab;
 use raft_narration::conditions::{START_WRITING, writes_routine_key};
 use raft_narration::topology::islands::islands;
 use raft_narration::topology::recipient::Recipient;
-use raft_sim::Action;
+use raft_sim::{Action, Observed, SubmissionView};
 
 /// Sends a typed command. Returns `false` if it is refused; a notice then gives the reason.
 ///
@@ -21,8 +21,10 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
     let is_free = !lab.is_in_lesson() && !cluster.is_real();
     // A client that never retries may never get the earlier answer.
     let retries = cluster.settings().client.retry_after.is_some();
-    let ends_writing =
-        is_free && writes_routine_key(&command) && (cluster.is_writing() || lab.is_client_resting());
+    let may_overwrite = |one: SubmissionView| !one.state.is_settled() && cluster.can_be_overtaken(one.id);
+    let ends_writing = is_free
+        && writes_routine_key(&command)
+        && (cluster.is_writing() || lab.may_client_wake() || cluster.submissions().any(may_overwrite));
     let action = match to {
         Recipient::Leader if is_free && retries => Action::Enqueue { command },
         Recipient::Node(node) if is_free => Action::SubmitTo { node, command },
@@ -32,7 +34,7 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
         }
     };
     if ends_writing {
-        return lab.act_together(vec![action, Action::StopWriting]);
+        return lab.act_together(vec![Action::FinishWriting, action]);
     }
     lab.act(action)
 }

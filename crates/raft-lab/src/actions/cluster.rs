@@ -82,7 +82,7 @@ pub(crate) fn slow_disk(lab: &mut Lab, node: NodeId) {
         lab.end_opening();
     }
     let mut past = conditions::past_actions(lab.run()).iter();
-    if !past.any(|done| done.action == Action::StopWriting) {
+    if !past.any(|done| conditions::stops_writing(&done.action)) {
         client::set_writing(lab, true);
     }
     lab.act(Action::SetDisk { node, settings: SLOW });

@@ -22,9 +22,12 @@ impl Lab {
 
     /// Returns `true` if the next fault starts the client. The opening and the lessons write for themselves.
     pub(crate) fn is_client_resting(&self) -> bool {
-        !self.modes.opening.directs_client(self.history())
-            && !self.history().has_runs_aside()
-            && self.modes.opening.resting_client.rests_in(self.run())
+        !self.modes.opening.directs_client(self.history()) && self.may_client_wake()
+    }
+
+    /// Returns `true` if a fault can start the routine writes, now or after the page's own write.
+    pub(crate) fn may_client_wake(&self) -> bool {
+        !self.history().has_runs_aside() && self.modes.opening.resting_client.rests_in(self.run())
     }
 
     /// Performs an action at the current instant. If the run already continues after that instant, this

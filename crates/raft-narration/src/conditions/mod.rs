@@ -29,6 +29,10 @@ pub const fn starts_writing(action: &Action) -> bool {
     )
 }
 
+pub const fn stops_writing(action: &Action) -> bool {
+    matches!(action, Action::StopWriting | Action::FinishWriting)
+}
+
 pub fn edit_action(edit: &Expression) -> Action {
     Action::EditRule {
         rule: edit.rule(),

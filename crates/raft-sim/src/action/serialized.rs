@@ -98,6 +98,7 @@ action_kinds! {
     Enqueue { command: command },
     MeasureWrites { pause: pause },
     SubmitTo { node: node, command: command },
+    FinishWriting,
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.

@@ -136,6 +136,7 @@ impl Cluster {
             Action::KeepWriting { pause } => self.start_writing(pause, Writing::Steady, event),
             Action::MeasureWrites { pause } => self.start_writing(pause, Writing::Measured, event),
             Action::StopWriting => self.stop_writing(),
+            Action::FinishWriting => self.finish_writing(),
             Action::StartFromLogs { logs } => self.start_from_logs(&logs, &causes),
             Action::StartTowardsLogs { logs } => self.start_towards_logs(&logs, &causes),
             Action::EditRule { rule, text } => self.edit_rule(rule, &text),

@@ -68,6 +68,8 @@ struct PendingWrite {
     search: LeaderSearch,
     /// `true` if an action may have begun or ended a fault. The write's duration then says nothing about the next.
     is_disturbed: bool,
+    /// `true` if queued requests wait for it.
+    is_awaited: bool,
     /// The latest entry that each leader has appended for the write, or for a request that it waits for.
     accepted: SortedMap<(NodeId, SubmissionId), (Ticket, LogId)>,
 }
@@ -173,6 +175,20 @@ impl Cluster {
         }
     }
 
+    pub(super) fn finish_writing(&mut self) {
+        self.stop_writing();
+        if let Some(write) = &mut self.traffic.pending {
+            write.is_awaited = true;
+        }
+    }
+
+    /// Returns `true` for a routine write that queued requests do not wait for.
+    #[must_use]
+    pub fn can_be_overtaken(&self, submission: SubmissionId) -> bool {
+        let awaited = self.traffic.pending.as_ref().filter(|write| write.is_awaited);
+        self.is_routine(submission) && awaited.is_none_or(|write| write.submission != submission)
+    }
+
     pub(super) fn send_routine_write(&mut self, cause: EventId) {
         self.traffic.timer = None;
         if self.traffic.split.rests() {
@@ -199,6 +215,7 @@ impl Cluster {
             since: self.now,
             search: LeaderSearch::new(node, self.traffic.timeout(&self.settings)),
             is_disturbed: false,
+            is_awaited: false,
             accepted: SortedMap::new(),
         });
         self.send_request_in_session(submission, node, why, Causes::one(cause));

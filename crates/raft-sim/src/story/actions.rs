@@ -133,7 +133,7 @@ fn subject_and_predicate(language: Language, action: &Action) -> (String, String
                 "beginnt, fortlaufend zu schreiben",
             ),
         ),
-        Action::StopWriting => (
+        Action::StopWriting | Action::FinishWriting => (
             say("the client", "der Client"),
             say("stops writing", "hört auf zu schreiben"),
         ),

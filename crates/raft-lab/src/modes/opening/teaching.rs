@@ -23,6 +23,7 @@ fn is_foreseen(done: &Stamped) -> bool {
                 | Action::MendBoth { .. }
                 | Action::Partition { .. }
                 | Action::SplitClients
+                | Action::FinishWriting
                 | Action::MendAll
                 | Action::Configure { .. }
         )

@@ -3,7 +3,7 @@
 use crate::modes::faults::{event_time, has_led};
 use crate::modes::opening::step::elected_at;
 use raft_narration::conditions::rule::current_settings;
-use raft_narration::conditions::{START_WRITING, past_actions, starts_writing};
+use raft_narration::conditions::{START_WRITING, past_actions, starts_writing, stops_writing};
 use raft_narration::topology::islands::{is_replicating, islands};
 use raft_narration::topology::reach::Reach;
 use raft_narration::topology::recipient::Recipient;
@@ -168,7 +168,7 @@ pub(super) fn working_leader(cluster: &Cluster) -> Option<NodeId> {
 
 /// Returns `true` if the routine writes have been switched on or off.
 pub(super) fn was_switched(run: &Run) -> bool {
-    (past_actions(run).iter()).any(|done| starts_writing(&done.action) || done.action == Action::StopWriting)
+    (past_actions(run).iter()).any(|done| starts_writing(&done.action) || stops_writing(&done.action))
 }
 
 /// Returns `true` once the last action has been told, and the answer to a retry, which may have left a second copy.

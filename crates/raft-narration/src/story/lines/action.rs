@@ -79,7 +79,9 @@ impl UserAction {
     pub(super) fn of(at: Instant, action: &Action, is_by_user: bool, network: &Network) -> Option<Self> {
         let leader_term = match action {
             // The first only tells the simulator to check liveness. `Traffic` tells the others.
-            Action::AwaitLife { .. } | Action::StopWriting | Action::SplitClients => return None,
+            Action::AwaitLife { .. } | Action::StopWriting | Action::FinishWriting | Action::SplitClients => {
+                return None;
+            }
             _ if starts_writing(action) => return None,
             // A request's line begins when it is sent. The last is a setting of the run.
             Action::SubmitOnce { .. } | Action::Enqueue { .. } | Action::Figure2Only => return None,

@@ -82,7 +82,8 @@ impl EndedFault {
             | Action::Configure { .. }
             | Action::KeepWriting { .. }
             | Action::MeasureWrites { .. }
-            | Action::StopWriting => return network.ended_fault,
+            | Action::StopWriting
+            | Action::FinishWriting => return network.ended_fault,
             _ => return None,
         };
         let restarted =

@@ -6,7 +6,7 @@ use super::command::texts::command;
 use super::late_effect::cause_of_wait;
 use super::network::Network;
 use super::{Line, LineContent};
-use crate::conditions::{starts_writing, writes_routine_key};
+use crate::conditions::starts_writing;
 use raft_sim::kv::ClientRequest;
 use raft_sim::{Action, Cluster, Event, EventId, EventKind, Instant, Micros, NodeId, Record, SubmissionId};
 use std::collections::BTreeSet;
@@ -44,8 +44,6 @@ pub(super) struct Traffic {
     is_stalled: bool,
     /// The time at which the writing began, if that was before the first leader.
     early_start: Option<Instant>,
-    /// The time of the latest typed write to the key of the routine writes.
-    key_typed_at: Option<Instant>,
     /// The line of the write that ends an outage. It waits for the line about the outage.
     confirmed: Option<Line>,
     series: Series,
@@ -77,10 +75,6 @@ impl Traffic {
             }
             (EventKind::Acted(action), _) if starts_writing(action) && network.last_leader_term().0 == 0 => {
                 self.early_start.get_or_insert(record.at);
-                false
-            }
-            (EventKind::Acted(action), _) if action.request().is_some_and(writes_routine_key) => {
-                self.key_typed_at = Some(record.at);
                 false
             }
             // Writes that wait for the first leader have not stopped.
@@ -125,7 +119,8 @@ impl Traffic {
                 self.is_stalled = false;
                 texts::starts()
             }
-            EventKind::Acted(Action::StopWriting) => texts::stops(self.key_typed_at == Some(record.at)),
+            EventKind::Acted(Action::StopWriting) => texts::stops(),
+            EventKind::Acted(Action::FinishWriting) => texts::leaves_key(),
             // The wait belongs to the conditions that the user has just left.
             EventKind::WritesStalled { since } | EventKind::WritesResumed { since }
                 if network.latest_action.has_sped_up && network.has_only_slowed(*since) =>

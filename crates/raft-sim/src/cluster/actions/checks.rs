@@ -81,7 +81,11 @@ impl Cluster {
             Action::AddNode if self.nodes() >= Settings::NODES_MAX => {
                 Err(ActError::TooManyNodes { nodes: self.nodes() })
             }
-            Action::AddNode | Action::MendAll | Action::StopWriting | Action::SplitClients => Ok(()),
+            Action::AddNode
+            | Action::MendAll
+            | Action::StopWriting
+            | Action::FinishWriting
+            | Action::SplitClients => Ok(()),
             Action::StartFromLogs { logs } | Action::StartTowardsLogs { logs } => self.check_logs(logs),
             Action::Figure2Only => self.check_figure_2(),
             Action::EditRule { rule, text } => self.check_edit(*rule, text),

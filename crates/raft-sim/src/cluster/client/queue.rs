@@ -13,8 +13,9 @@ impl Cluster {
     #[must_use]
     pub fn head_of_queue(&self) -> Option<SubmissionId> {
         let open = self.client.views().filter(|one| !one.state.is_settled());
-        open.map(|one| one.id)
-            .find(|id| !self.is_routine(*id) && !self.is_pinned(*id) && Some(*id) != self.second_client())
+        open.map(|one| one.id).find(|id| {
+            !self.can_be_overtaken(*id) && !self.is_pinned(*id) && Some(*id) != self.second_client()
+        })
     }
 
     /// Returns the leader. Without one, returns the running node that was asked last, or else the first running node.

@@ -191,6 +191,7 @@ fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::KeepWriting { .. }
         | Action::MeasureWrites { .. }
         | Action::StopWriting
+        | Action::FinishWriting
         | Action::SplitClients
         | Action::Figure2Only
         | Action::SubmitOnce { .. }

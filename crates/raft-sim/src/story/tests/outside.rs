@@ -96,6 +96,7 @@ fn actions() -> Vec<Action> {
         Action::KeepWriting { pause: Micros(2_000) },
         Action::MeasureWrites { pause: Micros(2_000) },
         Action::StopWriting,
+        Action::FinishWriting,
         Action::SplitClients,
         Action::Figure2Only,
         Action::SubmitOnce {

@@ -198,5 +198,16 @@ fn fault_does_not_wake_the_client_after_a_write_to_its_key() {
         assert!(submit(&mut lab, command, Recipient::Leader));
         assert!(Command::StopLeader.run(&mut lab));
         assert_eq!(lab.cluster().is_writing(), wakes, "{command}");
+
+        let mut early = first_visit(Speed::AUTO);
+        early.end_opening();
+        assert!(submit(&mut early, command, Recipient::Leader));
+        play_until(&mut early, |lab| lab.now() > Instant(800_000));
+        assert!(Command::StopLeader.run(&mut early));
+        assert_eq!(
+            early.cluster().is_writing(),
+            wakes,
+            "{command} before the first leader"
+        );
     }
 }

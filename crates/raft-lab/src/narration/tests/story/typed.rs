@@ -254,6 +254,27 @@ fn write_to_the_key_of_the_routine_writes_ends_them() {
         typist.send("set n 1000", Recipient::Leader, 300);
         typist.send("add n 1", Recipient::Leader, 500);
         assert_eq!(typist.values("n"), [Some(1_001); 5]);
-        typist.assert_told("The client stops writing. It leaves n to your commands.");
+        assert!(
+            typist.rows().contains("leaves n to your commands"),
+            "{}",
+            typist.rows()
+        );
+    }
+}
+
+#[test]
+fn write_to_that_key_in_an_outage_is_not_overwritten_by_the_open_one() {
+    for millis in (0..600).step_by(40) {
+        for mut typist in Typist::both() {
+            set_writing(&mut typist.lab, true);
+            typist.lab.advance_to(Instant(2_000_000));
+            let node = typist.leader;
+            typist.act(Action::Stop { node }, millis);
+            typist.send("set n 1000", Recipient::Leader, 0);
+            typist.send("add n 1", Recipient::Leader, 50);
+            typist.lab.advance_to(Instant(5_000_000));
+            let machine = typist.lab.cluster().machine(typist.follower()).unwrap();
+            assert_eq!(machine.get("n"), Some(1_001), "{millis} ms");
+        }
     }
 }

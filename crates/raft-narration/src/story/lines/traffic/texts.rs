@@ -27,19 +27,23 @@ pub(super) fn starts() -> LineContent {
     }
 }
 
-pub(super) fn stops(is_key_typed: bool) -> LineContent {
-    let key = KEY;
+pub(super) fn stops() -> LineContent {
     LineContent {
         subject: CLIENT.into(),
         says: say!("stops writing", "hört auf zu schreiben"),
-        why: if is_key_typed {
-            say!(
-                "It leaves {key} to your commands",
-                "Er überlässt {key} deinen Befehlen"
-            )
-        } else {
-            String::new()
-        },
+        ..LineContent::default()
+    }
+}
+
+pub(super) fn leaves_key() -> LineContent {
+    let key = KEY;
+    LineContent {
+        subject: CLIENT.into(),
+        says: say!("leaves {key} to your commands", "überlässt {key} deinen Befehlen"),
+        why: say!(
+            "It begins no more writes of its own",
+            "Er beginnt keine eigenen Schreibzugriffe mehr"
+        ),
         ..LineContent::default()
     }
 }

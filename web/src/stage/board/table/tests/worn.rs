@@ -27,6 +27,11 @@ fn act(lab: &mut Lab, rng: &mut Rng) {
     }
 }
 
+fn has_typed_write(cluster: &Cluster, index: Index) -> bool {
+    let mut entries = cluster.node_ids().filter_map(|node| cluster.entry(node, index));
+    entries.any(|entry| matches!(&entry.text, raft_sim::EntryText::Command(command) if !cluster.is_routine_command(command)))
+}
+
 /// Asks the cluster, not the board.
 fn check(cluster: &Cluster, index: Index, worn: &[Worn]) {
     for node in cluster.node_ids().filter_map(|node| cluster.node(node)) {
@@ -71,7 +76,14 @@ fn each_chip_is_its_nodes_entry_and_the_dots_are_the_leaders_count_in_every_fram
             lab.play(true);
             lab.frame(100_000);
             let Table { worn, named, .. } = in_sight(&lab);
-            let Some(first) = worn.first() else { continue };
+            let Some(first) = worn.first() else {
+                let named = named.first().map(|(index, _)| Index(*index));
+                assert!(
+                    !named.is_some_and(|index| has_typed_write(lab.cluster(), index)),
+                    "no chips for {named:?}"
+                );
+                continue;
+            };
             assert_eq!(first.cell.index, named[0].0);
             check(lab.cluster(), Index(first.cell.index), &worn);
             dots += usize::from(worn.iter().any(|one| one.copies.is_some()));
@@ -79,8 +91,10 @@ fn each_chip_is_its_nodes_entry_and_the_dots_are_the_leaders_count_in_every_fram
             struck += usize::from(worn.iter().any(|one| one.replaced.is_some()));
         }
     });
-    println!("frames with dots: {dots}, with rival entries: {rivals}, with a struck one: {struck}");
-    assert!(dots > 0);
+    assert!(
+        dots > 0 && rivals > 0 && struck > 0,
+        "frames: {dots}, {rivals}, {struck}"
+    );
 }
 
 #[test]

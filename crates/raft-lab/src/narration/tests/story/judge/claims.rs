@@ -175,7 +175,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     // Writes.
     (Effect, "The client (keeps|starts) writing", |c| c.facts.0.is_writing()),
     (Effect, "The client stops writing", |c| !c.facts.0.is_writing()),
-    (Plain, "It leaves n to your commands", |c| !c.facts.0.is_writing() && c.facts.has_acted(|action| {
+    (Effect, "The client leaves n to your commands|It begins no more writes of its own", |c| !c.facts.0.is_writing() && c.facts.has_acted(|action| {
         action.request().is_some_and(|command| command.split(' ').nth(1) == Some("n"))
     })),
     (Plain, "It counts n up, one write at a time", |c| c.facts.0.submissions().filter(|one| c.facts.0.is_routine(one.id) && !one.state.is_settled()).count() <= 1),
