@@ -102,7 +102,13 @@ fn routine_writes_get_no_chips() {
     let mut lab = Lab::new(Settings::plain().for_traffic(), 7, Speed::parse("1/10").unwrap()).unwrap();
     client::set_writing(&mut lab, true);
     let mut named = 0;
-    for _ in 0..300 {
+    for number in 0..600 {
+        match number % 200 {
+            100 => _ = Command::StopLeader.run(&mut lab),
+            199 => _ = Command::RepairAll.run(&mut lab),
+            _ => {}
+        }
+        lab.play(true);
         lab.frame(100_000);
         let table = in_sight(&lab);
         named += table.named.len();
