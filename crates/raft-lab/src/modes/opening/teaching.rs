@@ -34,9 +34,7 @@ pub(super) fn step(run: &Run) -> Option<Step> {
     let step = state(run)?;
     let begins = |record: &Record| match (step, &record.what) {
         (Step::Candidate(..), EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Candidate,
-        (Step::Elected { .. } | Step::EmptyLogs, EventKind::Node(Event::RoleChanged { to, .. })) => {
-            *to == Role::Leader
-        }
+        (Step::Elected { .. }, EventKind::Node(Event::RoleChanged { to, .. })) => *to == Role::Leader,
         (Step::Committed { .. }, EventKind::Node(Event::Committed { .. })) => {
             record.node == run.cluster().leader()
         }
@@ -47,6 +45,7 @@ pub(super) fn step(run: &Run) -> Option<Step> {
     let has_begun = match (step, without_choice(past_actions(run)).last()) {
         (_, None) => true,
         (Step::Writing(_), Some(last)) => is_write(&last.action, FIRST),
+        (Step::EmptyLogs, Some(last)) => Some(last.stamp.at) < writes::logs_at(run.cluster()),
         _ => (run.cluster().journal().iter().rev())
             .take_while(|record| !matches!(record.what, EventKind::Acted(_)))
             .any(begins),

@@ -9,7 +9,7 @@ use raft_narration::topology::reach::Reach;
 use raft_narration::topology::recipient::Recipient;
 use raft_narration::topology::running::{Voters, repairs, runs};
 use raft_sim::{
-    Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Record, Role, Run, SubmissionState,
+    Action, Cluster, Event, EventKind, Instant, Micros, NodeId, Observed, Role, Run, SubmissionState,
     SubmissionView,
 };
 
@@ -23,6 +23,7 @@ pub(super) const ON_LARGE_SIDE: &str = "set x 8";
 const FIRST_AFTER_ELECTION: Micros = Micros::from_millis(250);
 /// The empty logs are shown for the rest of that time.
 const LOGS_AFTER_ELECTION: Micros = Micros::from_millis(140);
+const LOGS_WITH_CUT_LINK: Micros = Micros::from_millis(30);
 /// The first election is among the first records of the journal, unless the visitor has prevented it.
 const SEARCHED_RECORDS_MAX: usize = 400;
 /// Without a write, a follower behind a cut link stays up to date, and takes over when its timer runs out.
@@ -81,15 +82,22 @@ pub(super) fn due_in_lab(run: &Run) -> Option<Vec<Action>> {
 
 /// Returns `true` from shortly before the first write on. The stage has then come to rest when that travels.
 pub(super) fn are_logs_shown(cluster: &Cluster) -> bool {
-    let is_win = |record: &&Record| {
+    cluster.submissions().next().is_some() || logs_at(cluster).is_some_and(|at| event_time(cluster) >= at)
+}
+
+/// The time at which the empty logs appear. A cut brings the first write forward, and them with it.
+pub(super) fn logs_at(cluster: &Cluster) -> Option<Instant> {
+    let early = || cluster.journal().iter().take(SEARCHED_RECORDS_MAX);
+    let win = early().find(|record| {
         matches!(
             record.what,
             EventKind::Node(Event::RoleChanged { to: Role::Leader, .. })
         )
-    };
-    let first_win = || cluster.journal().iter().take(SEARCHED_RECORDS_MAX).find(is_win);
-    cluster.submissions().next().is_some()
-        || first_win().is_some_and(|win| event_time(cluster) >= win.at.plus(LOGS_AFTER_ELECTION))
+    })?;
+    let usual = win.at.plus(LOGS_AFTER_ELECTION);
+    let cut = early().find(|record| matches!(record.what, EventKind::Acted(Action::CutBoth { .. })));
+    let soonest = win.at.plus(LOGS_WITH_CUT_LINK);
+    Some(cut.map_or(usual, |cut| cut.at.plus(NEWS_STANDS).clamp(soonest, usual)))
 }
 
 pub(super) fn has_any_request(run: &Run) -> bool {
@@ -108,7 +116,8 @@ fn first(run: &Run) -> Option<Action> {
         true => FIRST_WITH_CUT_LINK,
         false => FIRST_AFTER_ELECTION,
     };
-    let is_due = event_time(cluster) >= reigns.last()?.from.plus(wait);
+    let after_logs = logs_at(cluster).map(|at| at.plus(LOGS_WITH_CUT_LINK));
+    let is_due = Some(event_time(cluster)) >= after_logs.max(Some(reigns.last()?.from.plus(wait)));
     (is_only_leader && is_due).then(|| submit(leader, FIRST))
 }
 
