@@ -199,7 +199,7 @@ fn command_sent_to_a_minority_is_reported_as_stuck_and_then_lost() {
     story.play(300);
     assert_eq!(
         story.why("x=1 will be replaced"),
-        "Another leader has committed an entry in its place"
+        "Another leader has committed an entry that this log lacks"
     );
     story.act(Action::MendAll);
     story.play(300);

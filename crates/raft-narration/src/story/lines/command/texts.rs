@@ -160,8 +160,8 @@ pub(super) fn too_few_can_store(reach: &[NodeId], needed: u32) -> String {
 }
 pub(super) const WILL_BE_REPLACED: Text = Text::new("will be replaced", "wird ersetzt");
 pub(super) const REPLACED_ELSEWHERE: Text = Text::new(
-    "Another leader has committed an entry in its place",
-    "Ein anderer Leader hat an seiner Stelle einen Eintrag committet",
+    "Another leader has committed an entry that this log lacks",
+    "Ein anderer Leader hat einen Eintrag committet, der diesem Log fehlt",
 );
 pub(super) const WAITS: Text = Text::new("waits for a leader", "wartet auf einen Leader");
 pub(super) const MAY_BE_LOST: Text = Text::new("may be lost", "geht vielleicht verloren");

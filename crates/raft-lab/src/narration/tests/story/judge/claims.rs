@@ -222,7 +222,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         c.facts.0.submissions().any(|one| one.attempts > 1) && c.facts.records().any(|record| record.node == Some(c.node(0)) && matches!(record.what, EventKind::Accepted { .. }))
     }),
     (Effect, "CMD (is stuck|waits for a leader|may be lost)", |c| !c.facts.is_committed(c.command())),
-    (Effect, "CMD will be replaced|Another leader has committed an entry in its place", |c| {
+    (Effect, "CMD will be replaced|Another leader has committed an entry that this log lacks", |c| {
         c.facts.0.node_ids().any(|node| c.facts.copies(node, c.command()).iter().any(|entry| !entry.committed_by_leader))
     }),
     (Plain, "N is the leader and does not have it", |c| c.facts.leads(c.node(0)) && !c.facts.has(c.node(0), c.command())),
