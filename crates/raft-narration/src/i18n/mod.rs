@@ -17,8 +17,8 @@ pub(crate) const CAPTION_START: Text = Text::new(
     "Alle Knoten sind Follower, einen Leader gibt es noch nicht.",
 );
 pub(crate) const CAPTION_START_WHY: Text = Text::new(
-    "The first node whose election timer runs out starts an election",
-    "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl",
+    "The first node whose election timer runs out starts an election.",
+    "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl.",
 );
 
 pub(crate) fn still_leader(leader: impl std::fmt::Display) -> String {
@@ -26,8 +26,8 @@ pub(crate) fn still_leader(leader: impl std::fmt::Display) -> String {
 }
 
 pub(crate) const STILL_LEADER_WHY: Text = Text::new(
-    "Its heartbeats keep resetting the election timers of the others",
-    "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück",
+    "Its heartbeats keep resetting the election timers of the others.",
+    "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück.",
 );
 pub const FAILING_BEGINS: Text = Text::new(
     "The page now causes faults and heals them.",
