@@ -193,19 +193,17 @@ impl CellSvg {
         }
     }
 
-    /// Draws the cell as a chip, which has either its words or its term.
+    /// Draws the cell as a chip.
     pub(crate) fn draw_small(&self, cell: &Cell, rect: Rect, has_words: bool) {
         self.draw_body(cell, rect);
-        let term = cell.term.to_string();
-        let has_words = has_words && cell.kind == Kind::Words && !cell.text.is_empty();
+        // Beside a node, a bare term would be read as a value. Only given logs have nothing else.
+        let text = match cell.kind {
+            Kind::Term => cell.term.to_string(),
+            _ if has_words && !cell.text.is_empty() => cell.text.clone(),
+            _ => return,
+        };
         let size = ((rect.height() * 0.75).min(13.0), rect.width() - 5.0);
-        add_fitted_text(
-            &self.group,
-            "entry-text",
-            rect.centre(),
-            size,
-            if has_words { &cell.text } else { &term },
-        );
+        add_fitted_text(&self.group, "entry-text", rect.centre(), size, &text);
     }
 
     /// Moves a tile that has only its term sideways. A transform would cost time in every frame.
