@@ -346,6 +346,7 @@ pub enum Action {
         command: String,
     },
     /// Like [`Action::StopWriting`], but an [`Action::Enqueue`] waits for the routine write that is still open.
+    /// A second client that has not written yet does not.
     FinishWriting,
 }
 

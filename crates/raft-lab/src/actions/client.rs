@@ -7,6 +7,7 @@ use crate::Lab;
 use raft_narration::conditions::{START_WRITING, writes_routine_key};
 use raft_narration::topology::islands::islands;
 use raft_narration::topology::recipient::Recipient;
+use raft_sim::kv::Command;
 use raft_sim::{Action, Observed, SubmissionView};
 
 /// Sends a typed command. Returns `false` if it is refused; a notice then gives the reason.
@@ -14,7 +15,8 @@ use raft_sim::{Action, Observed, SubmissionView};
 /// One for the leader waits for the answers to earlier ones. One for a chosen node goes at once, and is not retried after
 /// a timeout. Those of a lesson go at once too, since it may need several at a time.
 ///
-/// A write to the key of the routine writes ends these, or they would overwrite it.
+/// A write to the key of the routine writes ends these, or they would overwrite it. So does a write for a chosen node
+/// during a split, which they would crowd out of the picture.
 pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
     let cluster = lab.cluster();
     let command = command.to_owned();
@@ -22,8 +24,11 @@ pub fn submit(lab: &mut Lab, command: &str, to: Recipient) -> bool {
     // A client that never retries may never get the earlier answer.
     let retries = cluster.settings().client.retry_after.is_some();
     let may_overwrite = |one: SubmissionView| !one.state.is_settled() && cluster.can_be_overtaken(one.id);
+    let is_experiment = matches!(to, Recipient::Node(_))
+        && Command::parse(&command).is_ok()
+        && !islands(lab.run()).is_empty();
     let ends_writing = is_free
-        && writes_routine_key(&command)
+        && (writes_routine_key(&command) || is_experiment)
         && (cluster.is_writing() || lab.may_client_wake() || cluster.submissions().any(may_overwrite));
     let action = match to {
         Recipient::Leader if is_free && retries => Action::Enqueue { command },

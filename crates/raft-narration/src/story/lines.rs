@@ -403,7 +403,8 @@ impl Story {
         if let EventKind::Accepted { submission, entry } = record.what
             && let Some(name) = (self.traffic.name_of(submission)).or(self.retries.name_of(submission))
         {
-            self.network.logs.note_write(entry, submission, name);
+            let is_pinned = cluster.is_pinned(submission);
+            self.network.logs.note_write(entry, submission, name, is_pinned);
         }
         if let (EventKind::Acted(action), Some(table)) = (&record.what, cluster.given()) {
             match action {

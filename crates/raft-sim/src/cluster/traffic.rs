@@ -176,6 +176,7 @@ impl Cluster {
     }
 
     pub(super) fn finish_writing(&mut self) {
+        self.traffic.split.end_rest();
         self.stop_writing();
         if let Some(write) = &mut self.traffic.pending {
             write.is_awaited = true;

@@ -21,6 +21,8 @@ pub(super) struct Write {
     pub(super) is_retried: bool,
     /// True if a second client has sent it, on the small side of a split.
     pub(super) is_second: bool,
+    /// True if the visitor has chosen its node.
+    is_pinned: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -140,7 +142,7 @@ impl Logs {
         self.unmatched.contains(&node)
     }
 
-    pub(super) fn note_write(&mut self, entry: LogId, submission: SubmissionId, name: &str) {
+    pub(super) fn note_write(&mut self, entry: LogId, submission: SubmissionId, name: &str, is_pinned: bool) {
         if self.unconfirmed.len() >= UNCONFIRMED_WRITES_MAX {
             self.unconfirmed.remove(0);
         }
@@ -150,6 +152,7 @@ impl Logs {
             name: name.to_owned(),
             is_retried: false,
             is_second: self.second == Some(submission),
+            is_pinned,
         });
     }
 
@@ -159,7 +162,7 @@ impl Logs {
         let among = self.unconfirmed.iter().filter(|Write { entry, .. }| {
             *entry == first || entry.term == last.term && (first.index..=last.index).contains(&entry.index)
         });
-        among.min_by_key(|write| (!write.is_second, write.is_retried))
+        among.min_by_key(|write| (!write.is_pinned, !write.is_second, write.is_retried))
     }
 
     /// Returns `true` if the entry `first` of a log that ends with `last` was committed, and not another at its index.

@@ -120,7 +120,7 @@ impl Traffic {
                 texts::starts()
             }
             EventKind::Acted(Action::StopWriting) => texts::stops(),
-            EventKind::Acted(Action::FinishWriting) => texts::leaves_key(),
+            EventKind::Acted(Action::FinishWriting) => texts::leaves_writing(),
             // The wait belongs to the conditions that the user has just left.
             EventKind::WritesStalled { since } | EventKind::WritesResumed { since }
                 if network.latest_action.has_sped_up && network.has_only_slowed(*since) =>

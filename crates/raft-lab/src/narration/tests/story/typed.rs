@@ -115,6 +115,30 @@ fn write_for_a_leader_that_is_split_off_is_lost_in_sight() {
     }
 }
 
+/// The page sends x=3 and x=8 by itself, if the visitor takes long enough.
+#[test]
+fn own_write_is_the_news_of_a_split_while_the_client_keeps_writing() {
+    for millis in [0, 50, 1_000] {
+        let mut typist = Typist::both().next().unwrap();
+        set_writing(&mut typist.lab, true);
+        typist.watch(300);
+        typist.lab.partition(&[typist.leader], None);
+        typist.watch(millis);
+        typist.send("set k 1", Recipient::Node(typist.leader), 1_000);
+        typist.send("set k 2", Recipient::Leader, 500);
+        typist.captions.clear();
+        typist.act(Action::MendAll, 1_500);
+        assert_eq!(typist.values("k"), [Some(2); 5]);
+        assert!(!typist.lab.cluster().is_writing());
+        assert_eq!(typist.lab.cluster().second_client().is_some(), millis > 0);
+        assert!(
+            typist.captions.contains("k=1") && !typist.captions.contains("x=3"),
+            "{}",
+            typist.captions
+        );
+    }
+}
+
 #[test]
 fn write_for_a_node_that_knows_no_leader_stays_on_its_side() {
     for mut typist in Typist::both() {
@@ -255,7 +279,7 @@ fn write_to_the_key_of_the_routine_writes_ends_them() {
         typist.send("add n 1", Recipient::Leader, 500);
         assert_eq!(typist.values("n"), [Some(1_001); 5]);
         assert!(
-            typist.rows().contains("leaves n to your commands"),
+            typist.rows().contains("leaves the writing to you"),
             "{}",
             typist.rows()
         );

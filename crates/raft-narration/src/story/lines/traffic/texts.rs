@@ -35,11 +35,10 @@ pub(super) fn stops() -> LineContent {
     }
 }
 
-pub(super) fn leaves_key() -> LineContent {
-    let key = KEY;
+pub(super) fn leaves_writing() -> LineContent {
     LineContent {
         subject: CLIENT.into(),
-        says: say!("leaves {key} to your commands", "überlässt {key} deinen Befehlen"),
+        says: say!("leaves the writing to you", "überlässt dir das Schreiben"),
         why: say!(
             "It begins no more writes of its own",
             "Er beginnt keine eigenen Schreibzugriffe mehr"

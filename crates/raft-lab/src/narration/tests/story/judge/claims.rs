@@ -175,9 +175,9 @@ pub(super) const CLAIMS: &[Claim] = &[
     // Writes.
     (Effect, "The client (keeps|starts) writing", |c| c.facts.0.is_writing()),
     (Effect, "The client stops writing", |c| !c.facts.0.is_writing()),
-    (Effect, "The client leaves n to your commands|It begins no more writes of its own", |c| !c.facts.0.is_writing() && c.facts.has_acted(|action| {
-        action.request().is_some_and(|command| command.split(' ').nth(1) == Some("n"))
-    })),
+    (Effect, "The client leaves the writing to you|It begins no more writes of its own", |c| {
+        !c.facts.0.is_writing() && c.facts.has_acted(|action| *action == Action::FinishWriting)
+    }),
     (Plain, "It counts n up, one write at a time", |c| c.facts.0.submissions().filter(|one| c.facts.0.is_routine(one.id) && !one.state.is_settled()).count() <= 1),
     (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
     (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c, latest_outage(c))),
