@@ -5,13 +5,13 @@ use raft_lessons::{Caption, Guide, Piece, Progress, Stop};
 use raft_sim::story::Language;
 
 /// Words that mean the entry of an earlier stop.
-const REFERENCES: [&str; 3] = ["the entry", "The entry", "new entry"];
+const REFERENCES: [&str; 2] = ["the entry", "new entry"];
 
 pub(super) fn told_entry(guide: &Guide) -> Option<ToldEntry> {
     let stop = guide.stop();
     let says = stop.says(guide.progress() == Progress::Done);
     named(stop, says).or_else(|| {
-        let text = says.plain(Language::English);
+        let text = says.plain(Language::English).to_lowercase();
         REFERENCES.iter().find(|words| text.contains(*words))?;
         let stops = guide.chapter().stops.get(..=guide.current())?;
         let same_cluster = stops.iter().rposition(|stop| stop.starts_over).unwrap_or(0);
