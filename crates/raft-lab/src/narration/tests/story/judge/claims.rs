@@ -181,7 +181,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     (Plain, "It counts n up, one write at a time", |c| c.facts.0.submissions().filter(|one| c.facts.0.is_routine(one.id) && !one.state.is_settled()).count() <= 1),
     (Leader, "N commits each write once a majority stores it", |c| c.facts.working_leader() == Some(c.node(0))),
     (Trouble, "Writes have stopped", |c| c.facts.is_waiting() && !have_only_slowed(c, latest_outage(c))),
-    (Effect, "Writes take longer", |c| has_kept_its_leader(c, latest_outage(c)) && c.facts.has_acted(sets_conditions) && !has_unstalled(c, latest_outage(c))),
+    (Effect, "Writes take longer", |c| has_kept_its_leader(c, latest_outage(c)) && c.facts.has_acted(sets_conditions) && !has_ended_stall(c, latest_outage(c))),
     (Plain, r"The client waited #\.# s for one", |c| named_outage(c).is_some()),
     (Plain, "CMD is not confirmed, so the client keeps trying", |c| is_open(c, c.command())),
     (Effect, r"Writes resumed after #\.# s", |c| named_outage(c).is_some() && !have_only_slowed(c, named_outage(c)) && has_settled_on_a_leader(c)),
@@ -508,7 +508,7 @@ fn has_kept_its_leader(c: &Case, since: Option<Instant>) -> bool {
     c.facts.working_leader().is_some() && !records.any(|record| is_change(&record.what))
 }
 
-fn has_unstalled(c: &Case, since: Option<Instant>) -> bool {
+fn has_ended_stall(c: &Case, since: Option<Instant>) -> bool {
     let mut records = c.facts.records().take_while(|record| Some(record.at) >= since);
     records.any(|record| matches!(record.what, EventKind::Acted(Action::UnstallDisk { .. })))
 }
