@@ -277,7 +277,7 @@ impl Grid {
 
     /// The baseline of the first or second line below the rows.
     pub(crate) fn footer(&self, line: u8) -> f64 {
-        self.top + self.rows_height + self.font * (1.25 + 1.35 * f64::from(line))
+        self.top + self.rows_height + self.font * (1.15 + 1.35 * f64::from(line))
     }
 }
 
