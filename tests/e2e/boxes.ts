@@ -32,7 +32,7 @@ export async function boxes(lab: Lab): Promise<{ words: Box[]; discs: Box[]; con
     const words = [...(stage?.querySelectorAll("text") ?? [])]
       // A message is opaque and travels over whatever lies on its link, so its place depends on the moment.
       .filter((text) => shown(text) && text.textContent?.trim() && !text.closest("[data-decoration], .message, .tip"))
-      .map((text) => filled(text, `"${text.textContent?.trim()}" of ${text.closest("[data-node]")?.getAttribute("data-node") ?? "the stage"}`));
+      .map((text) => filled(text, `"${text.textContent?.trim()}" of ${text.closest<SVGElement>("[data-node]")?.dataset.node ?? text.closest<SVGElement>("[data-chip]")?.dataset.chip ?? "the stage"}`));
     const discs = [...document.querySelectorAll("[data-node]")].map((node) => {
       const disc = node.querySelector("[data-disc]") ?? node.querySelector("circle") ?? node;
       return filled(disc, `node ${node.getAttribute("data-node")}`);

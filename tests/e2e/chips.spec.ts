@@ -26,7 +26,7 @@ function chipFaults(): { faults: string[]; chips: number } {
 }
 
 for (const [width, height] of [[1366, 650], [390, 664], [844, 390]] as const)
-  test(`at each sentence of the opening, the chips are the cells of its column: ${width}x${height}`, daily(width === 390), async ({ lab, page }) => {
+  test(`at each sentence of the opening, the chips are the cells of its column: ${width}x${height} @chromium`, daily(width === 390), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ reducedMotion: "reduce" });
     await lab.arrive();

@@ -72,7 +72,9 @@ test("the layout does not move when the fonts arrive", long, async ({ lab, page 
   expect(after).toHaveLength(before.length);
   for (const [at, { text, x, y, width, height }] of before.entries()) {
     expect(Math.abs(after[at].y - y) + Math.abs(after[at].height - height), `"${text}" moves down`).toBeLessThan(1.5);
-    expect(Math.abs(after[at].x - x), `"${text}" moves sideways`).toBeLessThan(12);
+    // A centred text grows to both sides.
+    const moves = [after[at].x - x, after[at].x - x + (after[at].width - width) / 2].map(Math.abs);
+    expect(Math.min(...moves), `"${text}" moves sideways`).toBeLessThan(12);
     expect(Math.abs(after[at].width - width), `"${text}" becomes wider`).toBeLessThan(8 + width * 0.05);
   }
 });

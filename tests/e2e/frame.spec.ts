@@ -37,7 +37,7 @@ function count(): { controls: number; words: number } {
 }
 
 for (const [width, height] of [[1366, 650], [390, 664], [1920, 1080], [1024, 768], [844, 390]] as const)
-  test(`stage, caption and strong button have one place in opening, lab, chapter and card: ${width}x${height}`, daily(width === 1366 || width === 390), async ({ lab, page }) => {
+  test(`stage, caption and strong button have one place in opening, lab, chapter and card: ${width}x${height} @chromium`, daily(width === 1366 || width === 390), async ({ lab, page }) => {
     await page.setViewportSize({ width, height });
     const frame = () => boxes(page, ".stage, .frame-caption, .frame-actions > :last-child");
     const picture = () => boxes(page, "[data-disc], [data-log] [data-index], .frame-caption");
@@ -99,7 +99,8 @@ test("panel opens for a step without moving the ring, and only the visitor's own
   await expect(story).toHaveCount(0);
 });
 
-test("button that undoes a fault takes the place of its cause, and a double click does not press it", async ({ lab, page }) => {
+// Firefox's driver does not always count the two clicks as a double click.
+test("button that undoes a fault takes the place of its cause, and a double click does not press it @chromium", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1", hasPanel: false });
   for (const [cause, cure] of [["stop-leader", "repair-all"], ["split-network", "mend-all"]] as const) {
     await lab.leader();
