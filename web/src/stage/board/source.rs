@@ -144,6 +144,13 @@ impl<'a> Source<'a> {
         need
     }
 
+    /// The indices of the removed entries that have words. They can lie beyond the end of every log.
+    pub(super) fn struck_writes(&self) -> impl Iterator<Item = u64> {
+        let with_words =
+            (self.lost.iter()).filter(|(_, index, lost)| self.lost_words(*index, lost).is_some());
+        with_words.map(|(_, index, _)| *index)
+    }
+
     fn lost_at(&self, node: NodeId, index: u64) -> Option<&LostEntry> {
         let found = self.lost.iter().find(|lost| (lost.0, lost.1) == (node, index));
         found.map(|(.., lost)| lost)

@@ -143,6 +143,7 @@ impl Table {
         let longest = nodes
             .iter()
             .map(|node| node.status.last.index.0)
+            .chain(source.struck_writes())
             .max()
             .unwrap_or(0);
         let has_only_terms = cluster.given().is_some();
