@@ -9,7 +9,7 @@ import { chromium } from "@playwright/test";
 const { RAFTARIUM_URL: url, RAFTARIUM_ANIMATION: file, RAFTARIUM_BROWSER: executablePath } = process.env;
 const FRAME_MS = 160;
 /** The film runs faster than the page, so that it is short. */
-const SPEED = 2.75;
+const SPEED = 3;
 
 const frames = await mkdtemp(join(tmpdir(), "raftarium-frames-"));
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu", "--force-color-profile=srgb", "--disable-lcd-text"] });
