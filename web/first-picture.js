@@ -77,8 +77,9 @@
         const beside = 6 + sideWidth + (isTucked ? 0 : rim);
         const [wide, high] = [(room - 2 * beside) / across, (height - top - 5 - above - below) / down];
         const max = Math.max(rim, 28) * 5.35;
-        const fullFlatness = isCompact ? (height - top >= 175 ? 1.45 : 1.9) : 1.35;
-        const flatness = isFull ? fullFlatness : height - top < 175 ? 3.7 : 1.9;
+        const isLow = height - top < 175;
+        const usual = isFull ? (isCompact ? 1.9 : 1.35) : isLow ? 3.7 : 1.9;
+        const flatness = isCompact && !isLow ? 1.45 : usual;
         const [rx, ry] = [Math.min(wide, high * flatness, max), Math.min(high, wide * 1.5, max)];
         const first = (top + height - ry * down + above - below) / 2;
         const centres = angles.map((angle) => ({ x: width / 2 + rx * Math.sin(angle), y: first + ry * (1 - Math.cos(angle)) }));

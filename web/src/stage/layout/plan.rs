@@ -85,7 +85,7 @@ impl Plan {
             let high = fit(area.height(), |(at, _, extent)| [at.y, extent.top, extent.bottom]);
             let max_aspect_ratio = match (self.label_detail, count >= MANY_NODES_MIN || self.compact) {
                 (LabelDetail::All, false) => 1.35,
-                (LabelDetail::All, true) if count < MANY_NODES_MIN && area.height() >= 170.0 => 1.45,
+                (_, true) if count < MANY_NODES_MIN && area.height() >= 170.0 => 1.45,
                 (LabelDetail::All, true) => 1.9,
                 // In a low area, a flat ring is better than one without labels.
                 _ if area.height() < 170.0 => 3.7,
