@@ -10,7 +10,7 @@ test("the legend draws symbols as the network and the board do, and adds no tab 
   await lab.command("legend").click();
   await expect(legend(lab).locator(".legend-item")).toHaveCount(14);
   await expect(legend(lab).locator(".message")).toHaveCount(3);
-  await expect(legend(lab).locator(".node")).toHaveCount(5);
+  await expect(legend(lab).locator(".node")).toHaveCount(6);
   await expect(legend(lab).locator(".faulty-disk:visible")).toHaveCount(1);
   await expect(legend(lab).locator(".link")).toHaveCount(1);
   await expect(legend(lab).locator(".snapshot-block, .disk-line")).toHaveCount(2);
