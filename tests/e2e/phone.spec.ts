@@ -25,7 +25,13 @@ async function seen(page: Page, selector: string): Promise<Seen[]> {
       range.selectNodeContents(one);
       // Buttons count with their whole touch area, except `.lanes-more`, which is transparent around its text.
       const whole = (one.closest("button, .notice") && !one.matches(".lanes-more")) || one instanceof SVGElement;
-      const box = (whole ? one : range).getBoundingClientRect();
+      // Firefox includes the outline of a shape in `getBoundingClientRect`.
+      const filled = (shape: SVGGraphicsElement) => {
+        const { x, y, width, height } = shape.getBBox();
+        const [start, end] = [new DOMPoint(x, y), new DOMPoint(x + width, y + height)].map((corner) => corner.matrixTransform(shape.getScreenCTM()!));
+        return new DOMRect(start.x, start.y, end.x - start.x, end.y - start.y);
+      };
+      const box = one.matches(".loop-label, .message path") ? filled(one as SVGGraphicsElement) : (whole ? one : range).getBoundingClientRect();
       // A challenge's task scrolls inside its panel.
       const panel = one.closest(".scroll:has(.task)")?.getBoundingClientRect() ?? box;
       const [left, right, top, bottom] = [box.left, box.right, Math.max(box.top, panel.top), Math.min(box.bottom, panel.bottom)];

@@ -136,7 +136,7 @@ test("the opening, a chapter and a card reach their ends under a translator", lo
   }
 });
 
-test("Firefox translates all texts in sight, and a caption in one piece @firefox", async ({ page }) => {
+test("Firefox translates all texts in sight, and each line of a caption in one piece @firefox", async ({ page }) => {
   await translate(page);
   await page.goto("./#chapters");
   await expect(page.locator("[data-chapter]").first()).toContainText("ø");
@@ -145,5 +145,6 @@ test("Firefox translates all texts in sight, and a caption in one piece @firefox
   await loadAfresh(page, "./#tour/partition/wall");
   await expect(page.locator(".course-caption")).toContainText("ø");
   await expectTranslated(page);
-  expect(await askedOfFirefox(page)).toContain("A partition splits this new cluster of five. A, the leader, reaches only B.");
+  const asked = (await askedOfFirefox(page)).map((text) => text.trim());
+  for (const line of ["A partition splits this new cluster of five.", "A, the leader, reaches only B."]) expect(asked).toContain(line);
 });
