@@ -150,8 +150,8 @@ pub(super) fn timer(language: Language, why: TimerReason) -> String {
         TimerReason::Resumed => language.choose("its suspension ended", "er nimmt wieder teil"),
         TimerReason::Reconfigured => language.choose("it has new timeouts", "er hat neue Timeouts"),
         TimerReason::DiskStalled => language.choose(
-            "its disk has stalled, so it does not start an election",
-            "seine Platte hängt, also startet er keine Wahl",
+            "its disk is late with a write, so it does not start an election",
+            "seine Platte ist in Verzug, also startet er keine Wahl",
         ),
         TimerReason::BecameFollower => {
             language.choose("it became a follower again", "er wurde wieder Follower")
@@ -282,8 +282,8 @@ fn role_reason(language: Language, why: RoleReason) -> String {
             let stalled = language.rounded(stalled);
             return say!(
                 language,
-                "its disk has been stalled for {stalled} by its own clock",
-                "nach seiner eigenen Uhr hängt seine Platte seit {stalled}"
+                "its disk has not finished a write for {stalled} by its own clock",
+                "nach seiner eigenen Uhr wartet er auf seine Platte seit {stalled}"
             );
         }
         RoleReason::Started => language.choose(

@@ -123,7 +123,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         ))
     }),
     (
-        "its disk has been stalled for {} by its own clock",
+        "its disk has not finished a write for {} by its own clock",
         |context, args| {
             Some(args.is_time(0, context.clock().since(context.before()?.status().writes_since?)))
         },
@@ -313,7 +313,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         Some(!context.after()?.status().paused)
     }),
     (
-        "its disk has stalled, so it does not start an election",
+        "its disk is late with a write, so it does not start an election",
         |context, _| Some(context.before()?.status().writes_since.is_some()),
     ),
     ("it became a follower again", |context, _| {
